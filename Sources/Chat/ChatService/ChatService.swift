@@ -21,6 +21,11 @@ package enum ServiceError: Error, Hashable, Sendable {
     case refused(Refusal)
     /// A node of another version has answered what nobody here expects.
     case foreignAnswer
+
+    /// The shard cannot serve a read now. A list goes on without it.
+    package var isShardUnavailable: Bool {
+        if case .unavailable = self { true } else { self == .overloaded }
+    }
 }
 
 package enum Consistency: Hashable, Sendable {

@@ -7,6 +7,7 @@ extension ClusterStatus {
         package enum Code: String, Sendable, CaseIterable {
             case shardsUnavailable = "shards_unavailable"
             case nodesDown = "nodes_down"
+            case overloaded
             case clock
             case disk
             case bucket
@@ -34,7 +35,7 @@ extension ClusterStatus {
 
     package var warnings: [Warning] {
         let faults: [Warning] = self.availabilityWarnings + self.nodes.flatMap(\.warnings) + self.storageWarnings
-        return faults + self.zoneWarnings + self.sizeWarnings
+        return faults + self.nodes.compactMap(\.overloadWarning) + self.zoneWarnings + self.sizeWarnings
     }
 
     private var storageWarnings: [Warning] {
@@ -153,6 +154,13 @@ extension ClusterStatus.Shard {
 }
 
 extension ClusterStatus.Node {
+    fileprivate var overloadWarning: ClusterStatus.Warning? {
+        guard let routes = self.overload else { return nil }
+        let cause = routes.isEmpty ? "" : " Its busiest routes in the last ten seconds: \(routes)."
+        return .init(
+            .overloaded, "\(self.record.name) is overloaded.\(cause) See \"Everything is slow\" in the runbook.")
+    }
+
     fileprivate var warnings: [ClusterStatus.Warning] {
         let name: String = self.record.name
         let reserve: DiskStatus.Reserve? = self.usage?.disk?.reserve

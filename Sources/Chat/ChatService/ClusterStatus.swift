@@ -18,10 +18,13 @@ package struct ClusterStatus: Sendable, Hashable {
         package let storage: NodeStorage?
         /// The shards whose file on this node is slow.
         package let slowShards: [ShardID]
+        /// The busiest routes while the node is overloaded.
+        package let overload: String?
         package init(
             record: NodeRecord, gossip: String, usage: NodeUsage? = nil, clockOffset: Int64? = nil,
-            keys: NodeKeys? = nil, storage: NodeStorage? = nil, slowShards: [ShardID] = []
+            keys: NodeKeys? = nil, storage: NodeStorage? = nil, slowShards: [ShardID] = [], overload: String? = nil
         ) {
+            self.overload = overload
             self.slowShards = slowShards
             self.storage = storage
             self.keys = keys

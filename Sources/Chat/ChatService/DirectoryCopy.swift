@@ -39,7 +39,7 @@ extension ChatService {
             do throws(ServiceError) {
                 return try await self.answer(query)
             } catch {
-                guard case .unavailable = error else { throw error }
+                guard error.isShardUnavailable else { throw error }
             }
         }
         return try await self.answer(query, consistency: .local)

@@ -34,7 +34,7 @@ package struct PartialSearch: Sendable {
 }
 
 extension ReadSet {
-    /// Adds a read for each group. A group must lie in one shard. Any other failure than `unavailable` fails the whole.
+    /// Adds a read for each group. A group must lie in one shard. Any failure but an unavailable shard fails the whole.
     package mutating func addAvailable<Answer>(
         _ groups: [[ChannelID]], _ add: (inout ReadSet, [ChannelID]) -> PendingResult<Answer>
     ) -> PendingResult<Partial<[Answer]>> {
@@ -45,7 +45,7 @@ extension ReadSet {
             for part in parts {
                 switch results[part.pending] {
                 case .success(let answer): answers.append(answer)
-                case .failure(.unavailable): unavailable += part.group
+                case .failure(let error) where error.isShardUnavailable: unavailable += part.group
                 case .failure(let error): return .failure(error)
                 }
             }

@@ -58,6 +58,8 @@ package protocol WorkPool: Sendable {
     func submit(in strand: WorkStrand?, _ work: @escaping @Sendable () -> Void)
     /// The strands that have delayed their own work for this long. Does not block.
     func strands(delayedBy delay: Duration) -> [WorkStrand]
+    /// How long new work of this strand would wait for its turn. Does not block.
+    func expectedWait(in strand: WorkStrand) -> Duration
     /// Returns when no work is running or queued.
     func shutdown() async
 }
@@ -66,6 +68,7 @@ package protocol WorkPool: Sendable {
 extension WorkPool {
     package func submit(in strand: WorkStrand?, _ work: @escaping @Sendable () -> Void) { self.submit(work) }
     package func strands(delayedBy delay: Duration) -> [WorkStrand] { [] }
+    package func expectedWait(in strand: WorkStrand) -> Duration { .zero }
 }
 
 /// The log as a host uses it; see `WriteAheadLog` for the rules.
@@ -153,7 +156,7 @@ extension ShardProjection: ReplicaProjection {}
 /// A node's data directory and real threads.
 package struct DiskPlatform: HostPlatform {
     private let directory: String
-    // Bounded by what is in flight: one write a shard, reads by the router.
+    // Bounded by what is in flight: one write a shard, reads by `ReadQueues`.
     package let writerPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 1))
     package let readerPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 2))
     package let entryPool: any WorkPool = ThreadWorkPool(WorkLimits(threads: 2))

@@ -32,7 +32,7 @@ package enum ReadOutcome: Sendable {
     /// Where the first hits of a search stand, which asked for no more.
     case positions(FoundPositions)
     case notLeader(NodeID?)
-    /// As many searches wait for their threads as may: nothing was looked for.
+    /// Too many reads or searches are waiting. Nothing was read.
     case overloaded
     /// The replica's projection failed; another replica may answer.
     case unavailable

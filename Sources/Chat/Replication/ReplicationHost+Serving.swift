@@ -3,6 +3,7 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import NIOCore
 import Raft
 
 extension ReplicationHost {
@@ -53,24 +54,28 @@ extension ReplicationHost {
     /// - Parameters:
     ///   - search: which part of it, where the query is a search.
     ///   - voucher: of the node that has passed the read on.
+    ///   - deadline: when the caller leaves.
     ///   - complete: runs once.
     package func read(
         _ shard: ShardID, _ query: any Query, search: SearchErrand? = nil, voucher: ReadVoucher? = nil,
-        _ complete: ReadCompletion
+        deadline: NIODeadline? = nil, _ complete: ReadCompletion
     ) {
         guard let replica = self.serving(shard) else { return complete(.notLeader(nil)) }
         guard !self.settings.faults.contains(.readsWithoutQuorum) else {
             return replica.readLocally(query, search: search, complete)
         }
-        replica.read(query, search: search, voucher: voucher, complete)
+        replica.read(
+            ShardReplica.PendingRead(
+                query: query, search: search, voucher: voucher, deadline: deadline, complete: complete))
     }
 
     /// From whatever the local replica has applied.
     package func readLocally(
-        _ shard: ShardID, _ query: any Query, search: SearchErrand? = nil, _ complete: ReadCompletion
+        _ shard: ShardID, _ query: any Query, search: SearchErrand? = nil, deadline: NIODeadline? = nil,
+        _ complete: ReadCompletion
     ) {
         guard let replica = self.serving(shard) else { return complete(.notLeader(nil)) }
-        replica.readLocally(query, search: search, complete)
+        replica.readLocally(query, search: search, deadline: deadline, complete)
     }
 
     /// - Returns: false when there is no replica here to listen to.

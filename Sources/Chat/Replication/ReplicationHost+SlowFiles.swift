@@ -59,9 +59,9 @@ extension ShardReplica {
     }
 
     /// Whether one more read may wait for rows, a page or an entry. A file can hang for hours.
-    var mayQueueRead: Bool {
-        guard self.fileWatch.isSlow else { return true }
-        let waiting: Int = self.projectionWaiters.count + self.paging.waiters.count + self.readsAwaitingApply.count
-        return waiting < Self.waitingReadsMax
+    var mayQueueRead: Bool { !self.fileWatch.isSlow || self.readsAwaitingFile < Self.waitingReadsMax }
+
+    var readsAwaitingFile: Int {
+        self.projectionWaiters.count + self.paging.waiters.count + self.readsAwaitingApply.count
     }
 }

@@ -87,7 +87,9 @@ extension ReplicationHost {
         guard !self.hasOverdueReads(of: replica.shard, on: threads) else { return complete(.unavailable) }
         let done = LoopBox(complete)
         let (shard, generation, ifDamaged) = (replica.shard, replica.generation, replica.outcomeOfDamage)
+        self.readQueues.waiting.add(1, ordering: .relaxed)
         threads.submit(in: .file(shard)) {
+            self.readQueues.waiting.subtract(1, ordering: .relaxed)
             let outcome: ReadOutcome
             do {
                 outcome = try self.transactions.time(work)

@@ -85,6 +85,7 @@ package final class ReplicationHost: @unchecked Sendable {
     var commandsRead = ReadCommands()
     /// When the last turn began to hand on what it had gathered; kept up only while turns are spaced.
     var lastTurnEnded = NIODeadline.uptimeNanoseconds(0)
+    let readQueues: ReadQueues = ReadQueues()
     var pressure = ProcessorPressure()
     var spacing = TurnSpacing()
     /// From when the replicas stand where the disk left them: what arrives earlier is lost, as on a network.

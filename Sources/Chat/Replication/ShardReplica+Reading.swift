@@ -3,6 +3,7 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import NIOCore
 import Projections
 
 extension ShardReplica {
@@ -35,15 +36,20 @@ extension ShardReplica {
     }
 
     /// Answers from what this replica has applied, without asking anybody.
-    func readLocally(_ query: any Query, search: SearchErrand? = nil, _ complete: ReadCompletion) {
-        self.serve(PendingRead(query: query, search: search, complete: complete), mayBePast: true)
+    func readLocally(
+        _ query: any Query, search: SearchErrand? = nil, deadline: NIODeadline? = nil, _ complete: ReadCompletion
+    ) {
+        let read = PendingRead(query: query, search: search, deadline: deadline, complete: complete)
+        if self.admits(read) { self.serve(read, mayBePast: true) }
     }
 
     private func serve(_ read: PendingRead, mayBePast: Bool = false, since: UInt64? = nil) {
         // Whoever asked may have gone while the quorum was.
         if let search = read.search, !search.ticket.isWanted { return read.complete(.unavailable) }
+        if self.host.hasExpired(read.deadline) { return read.complete(.unavailable) }
         let since: UInt64 = since ?? self.host.milliseconds
-        let found = self.readMachine({ $0.answer(read.query) }, since: since) { [unowned self] failure in
+        let found = self.readMachine({ $0.answer(read.query) }, since: since, deadline: read.deadline) {
+            [unowned self] failure in
             if let failure { read.complete(failure) } else { self.serve(read, mayBePast: mayBePast, since: since) }
         }
         switch found {
@@ -57,10 +63,7 @@ extension ShardReplica {
         case .needsHistory(.search(let search)):
             self.serve(search, read)
         case .needsHistory(let request):
-            let answer = { [self] in
-                let projection = self.projection
-                self.host.readProjection(of: self, { .answer(try projection.answer(request)) }, read.complete)
-            }
+            let answer = { self.readRows(request, for: read) }
             if self.damage?.isWritable == false { return answer() }
             // Rows that find no room may wait for long. Messages that have theirs are shown to who asks for no more.
             if mayBePast, self.host.diskState == .full, request.isOfMessages { return answer() }

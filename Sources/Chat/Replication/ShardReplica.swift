@@ -6,6 +6,7 @@ import ClusterModel
 import DequeModule
 import Failpoints
 import Logging
+import NIOCore
 import Placement
 import Projections
 import Raft
@@ -165,6 +166,8 @@ final class ShardReplica {
         var search: SearchErrand?
         /// The word of the replica on the node that has passed it on.
         var voucher: ReadVoucher?
+        /// When its caller leaves. Nil for a search, which has its ticket, and for a feed.
+        var deadline: NIODeadline?
         let complete: ReadCompletion
     }
     /// The rows before `end` stand for the state at `index`. One for each run of entries that is applied.
@@ -303,9 +306,10 @@ final class ShardReplica {
 
     // MARK: Reads
 
-    func read(_ query: any Query, search: SearchErrand?, voucher: ReadVoucher?, _ complete: ReadCompletion) {
-        guard self.isLeader else { return complete(.notLeader(self.leaderNode)) }
-        self.queuedReads.append(PendingRead(query: query, search: search, voucher: voucher, complete: complete))
+    func read(_ read: PendingRead) {
+        guard self.isLeader else { return read.complete(.notLeader(self.leaderNode)) }
+        guard self.admits(read) else { return }
+        self.queuedReads.append(read)
         self.host.markDirty(self)
     }
 

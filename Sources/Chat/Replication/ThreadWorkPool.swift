@@ -73,6 +73,8 @@ final class ThreadWorkPool: WorkPool {
         self.state.withLock { $0.queue.strands(delayedBy: delay, at: .now) }
     }
 
+    func expectedWait(in strand: WorkStrand) -> Duration { self.state.withLock { $0.queue.expectedWait(in: strand) } }
+
     func shutdown() async {
         await withCheckedContinuation { waiter in self.update { $0.waiters.append(waiter) } }
         // It fails only for a perpetual pool, which these are not.

@@ -21,7 +21,7 @@ struct WorkQueue<Work: Sendable>: Sendable {
     private struct Backlog: Sendable {
         /// The first may be running. Each has what `ranFor` was when it was added.
         var pieces: Deque<(work: Work, addedAt: Duration)> = []
-        /// The time that the strand's finished pieces took.
+        /// The time that the strand's slow pieces took. Many quick ones say nothing about its file.
         var ranFor: Duration = .zero
     }
 
@@ -33,6 +33,8 @@ struct WorkQueue<Work: Sendable>: Sendable {
     private var ready: Deque<WorkStrand?> = []
     /// Begins with work that must run alone, or that waits for such work to end.
     private var held: Deque<(strand: WorkStrand?, work: Work)> = []
+    /// A moving average of the time that a piece takes.
+    private var usualTime: Duration = .zero
 
     init(_ limits: WorkLimits) { self.limits = limits }
 
@@ -59,7 +61,9 @@ struct WorkQueue<Work: Sendable>: Sendable {
             var backlog = self.backlogs.removeValue(forKey: strand)
         else { preconditionFailure("work ends that has not begun") }
         backlog.pieces.removeFirst()
-        backlog.ranFor += now - since
+        if now - since >= self.limits.stuckAfter { backlog.ranFor += now - since }
+        // The limit keeps one stall from passing for the usual time.
+        self.usualTime += (min(now - since, self.limits.stuckAfter) - self.usualTime) / 32
         if !backlog.pieces.isEmpty {
             self.backlogs[strand] = backlog
             self.ready.append(strand)
@@ -73,7 +77,14 @@ struct WorkQueue<Work: Sendable>: Sendable {
         return self.runningSince.values.map { $0 + self.limits.stuckAfter }.filter { $0 > now }.min()
     }
 
-    /// The strands whose oldest work has waited this long for the strand itself. Waiting for a thread does not count.
+    /// How long a new piece would wait. Each other strand has a turn for every turn of this one.
+    func expectedWait(in strand: WorkStrand) -> Duration {
+        let own = self.backlogs[strand]?.pieces.count ?? 0
+        let ahead = self.backlogs.values.reduce(0) { $0 + min($1.pieces.count, own + 1) }
+        return self.usualTime * max(own, ahead / self.limits.threads)
+    }
+
+    /// The strands whose oldest work has waited this long for slow pieces of the same strand.
     func strands(delayedBy delay: Duration, at now: Instant) -> [WorkStrand] {
         var found: [WorkStrand] = []
         for (strand, backlog) in self.backlogs {

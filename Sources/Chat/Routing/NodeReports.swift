@@ -54,7 +54,7 @@ struct NodeReports {
                 record: node, gossip: self.gossip[node.id] ?? "", usage: self.usage[node.id],
                 clockOffset: (node.id == self.own ? 0 : self.clocks[node.id]).map { $0 - reference },
                 keys: self.surveys[node.id]?.keys, storage: self.surveys[node.id]?.storage,
-                slowShards: self.surveys[node.id]?.slowShards ?? [])
+                slowShards: self.surveys[node.id]?.slowShards ?? [], overload: self.surveys[node.id]?.overload)
         }
     }
 

@@ -55,7 +55,7 @@ extension ShardRouter: ChatService {
     ) {
         var forwards: [NodeID: [Forward]] = [:]
         for (index, each) in reads.enumerated() {
-            let read = self.pending(each.query, consistency) { results.set($0, at: index) }
+            let read = self.pending(each.query, consistency, isOptional: each.isOptional) { results.set($0, at: index) }
             if let forward = read.flatMap(self.attemptHere) { forwards[forward.leader, default: []].append(forward) }
         }
         // Older nodes do not know batches.
@@ -77,7 +77,7 @@ extension ShardRouter: ChatService {
 
     /// Nil if the read is complete already.
     private func pending(
-        _ query: any Query, _ consistency: Consistency,
+        _ query: any Query, _ consistency: Consistency, isOptional: Bool = false,
         _ completion: @escaping @Sendable (Result<QueryAnswer, ServiceError>) -> Void
     ) -> PendingQuery? {
         let shard = self.shardMap.shard(of: query.shardKey)
@@ -88,7 +88,8 @@ extension ShardRouter: ChatService {
         }
         let needsOthers = consistency != .local || !self.host.holdsReplica(of: shard)
         let isInVain = needsOthers && self.reach.isStopped(shard)
-        let timeout = isInVain ? self.settings.stoppedReadDeadline : self.settings.readDeadline
+        let usual = isOptional ? Self.batchPatience : self.settings.readDeadline
+        let timeout = isInVain ? self.settings.stoppedReadDeadline : usual
         return PendingQuery(
             shard: shard, query: query, consistency: consistency, deadline: self.loop.now + timeout,
             complete: completion)
@@ -134,9 +135,9 @@ extension ShardRouter: ChatService {
         if read.consistency == .local, self.host.holdsReplica(of: shard),
             !avoidsReplica || self.host.leader(of: shard) == nil
         {
-            self.attempt(read) { self.host.readLocally(shard, read.query, $0) }
+            self.attempt(read) { self.host.readLocally(shard, read.query, deadline: read.deadline, $0) }
         } else if self.host.isLeader(of: shard) {
-            self.attempt(read) { self.host.read(shard, read.query, $0) }
+            self.attempt(read) { self.host.read(shard, read.query, deadline: read.deadline, $0) }
         } else {
             guard let leader = self.leaders.find(shard), leader != self.nodeID else {
                 self.attempted(read, .notLeader(nil))
@@ -190,7 +191,8 @@ extension ShardRouter: ChatService {
             })
         // Not taken back, since that would wake the loop for each answer: it holds next to nothing.
         self.loop.scheduleTask(deadline: read.deadline) {
-            if let read = attempt.end() { self.attempted(read, .unavailable) }
+            guard let read = attempt.end() else { return }
+            self.attempted(read, self.host.hasReadBacklog(in: read.shard) ? .overloaded : .unavailable)
         }
     }
 
@@ -215,7 +217,14 @@ extension ShardRouter: ChatService {
 
     /// The same. `completion` runs once: on a reader's thread for what had to be read from the disk, else on the loop.
     package func serve(_ request: ReadRequest, completion: @escaping @Sendable (ReadReply) -> Void) {
+        self.serve(request, within: self.settings.readDeadline, completion)
+    }
+
+    private func serve(
+        _ request: ReadRequest, within patience: TimeAmount, _ completion: @escaping @Sendable (ReadReply) -> Void
+    ) {
         guard self.shardMap.contains(request.shard) else { return completion(.unavailable) }
+        let deadline = self.loop.now + patience
         self.onLoop {
             let reply: @Sendable (ReadOutcome) -> Void = { completion(ReadReply($0)) }
             if let floor = request.floor {
@@ -223,9 +232,9 @@ extension ShardRouter: ChatService {
             }
             let complete: ReadCompletion = self.orFollowers(request.shard, request.query, reply)
             if request.isLocal {
-                self.host.readLocally(request.shard, request.query, complete)
+                self.host.readLocally(request.shard, request.query, deadline: deadline, complete)
             } else {
-                self.host.read(request.shard, request.query, voucher: request.voucher, complete)
+                self.host.read(request.shard, request.query, voucher: request.voucher, deadline: deadline, complete)
             }
         }
     }
@@ -235,7 +244,9 @@ extension ShardRouter: ChatService {
         let indices = batch.requests.indices
         let replies = Gathering<ReadReply>(count: indices.count) { completion(ReadBatchReply($0)) }
         self.onLoop {
-            for index in indices { self.serve(batch.requests[index]) { replies.set($0, at: index) } }
+            for index in indices {
+                self.serve(batch.requests[index], within: Self.batchPatience) { replies.set($0, at: index) }
+            }
             self.loop.scheduleTask(in: Self.batchPatience) {
                 for index in indices { replies.set(.unavailable, at: index) }
             }

@@ -86,13 +86,15 @@ extension ShardRouter {
         let keys = NodeKeys(clusterKeys: self.settings.clusterKeys(), signing: self.directory.signingKeys(at: self.now))
         return NodeSurvey(
             replicas: replicas, peers: self.connectedPeers, keys: keys, storage: storage,
-            slowShards: self.readiness.condition.shardsSlow, unindexedShards: unindexed)
+            slowShards: self.readiness.condition.shardsSlow, unindexedShards: unindexed,
+            overload: self.settings.overload())
     }
 
     /// Any thread. Without what a peer of the previous release could not decode.
     package func surveyForPeer() async -> NodeSurvey {
         var survey: NodeSurvey = await self.surveyHere()
         if self.directory.registry.activeVersion < .sixth { (survey.slowShards, survey.unindexedShards) = ([], []) }
+        if self.directory.registry.activeVersion < .seventh { survey.overload = nil }
         return survey
     }
 

@@ -54,28 +54,13 @@ package struct NotificationReader: Sendable {
     /// no delivery, so the cursor may pass it.
     package func unread(of user: UserID, after cursor: UInt64) async throws(ServiceError) -> Unread {
         guard let viewer = try self.viewer(user) else { return Unread(records: [], count: 0) }
-        let query = ListNotifications(user, kind: nil, unreadOnly: true, before: nil, limit: ListNotifications.limitMax)
-        let records = try await self.chat.answer(query).notifications.reversed().map(\.record)
-        let messages = Set(records.compactMap(\.settlingMessage))
-        let needed = Set(records.filter { $0.number > cursor }.compactMap(\.settlingMessage))
-        let groups = Dictionary(grouping: messages) { self.chat.shard(of: $0.channel) }.values
-        let answers = await withTaskGroup(of: Result<[MessageID], ServiceError>.self) { tasks in
-            for group in groups {
-                tasks.addTask {
-                    do throws(ServiceError) {
-                        return .success(try await self.chat.answer(FindSettled(group, viewer: viewer)))
-                    } catch {
-                        // Older entries only add to the count, which is not worth a delay.
-                        return needed.isDisjoint(with: group) ? .success([]) : .failure(error)
-                    }
-                }
-            }
-            return await tasks.reduce(into: []) { $0.append($1) }
+        let unread = try await self.chat.unreadEntries(of: viewer)
+        let records = unread.records.reversed().filter { $0.number > cursor }
+        // Older entries only add to the count, which is not worth a delay.
+        guard unread.undecided.isDisjoint(with: records.compactMap(\.settlingMessage)) else {
+            throw .unavailable(retryAfterSeconds: 1)
         }
-        var settled: Set<MessageID> = []
-        for answer in answers { settled.formUnion(try answer.get()) }
-        let unread = records.filter { record in record.settlingMessage.map { !settled.contains($0) } ?? true }
-        return Unread(records: unread.filter { $0.number > cursor }, count: unread.count)
+        return Unread(records: records, count: unread.records.count)
     }
 
     /// Fetches text, author and channel, in the order of `records`. Leaves out what was deleted or is out of the user's

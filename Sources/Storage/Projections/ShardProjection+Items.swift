@@ -28,6 +28,10 @@ extension ShardProjection {
     static func answer(
         _ page: ItemPage, as answer: ItemAnswer, _ db: Database
     ) throws -> (result: QueryAnswer, rowsRead: Int) {
+        if case .openNotifications(let wanted) = answer {
+            let rows = try wanted.pages.flatMap { try Self.items($0, db) }
+            return (try answer.answer(rows) { _ in false }, rows.count)
+        }
         // A file has two rows if it has a preview.
         var limit: Int = min(answer.resultsMax.map { 2 * $0 + 2 } ?? page.limit, page.limit)
         var rowsRead: Int = 0
@@ -84,7 +88,9 @@ extension ItemAnswer {
         case .audit(_, let limit, _), .notifications(_, _, let limit, _), .deliveries(_, _, _, let limit),
             .keptFiles(let limit):
             limit
-        case .flags, .drafts, .filePieces, .surface, .keyed, .channelChanges, .endedCall, .holdUsage: nil
+        case .flags, .drafts, .filePieces, .surface, .keyed, .channelChanges, .endedCall, .holdUsage,
+            .openNotifications:
+            nil
         }
     }
 

@@ -214,6 +214,7 @@ extension ValueGenerator {
         case .ringCall: return RingCall(self.callID(), users: [self.id()], by: self.actor())
         case .declineCall: return DeclineCall(self.callID(), by: self.actor())
         case .setSaved: return SetSaved(self.id(), MessageID(channel: self.id(), seq: self.number()), isSaved: true)
+        case .settleNotifications: return SettleNotifications(self.id(), [self.number(), self.number()], generation: 0)
         case .readNotifications:
             return ReadNotifications(self.id(), [self.number(), self.number()], through: self.optional(self.number()))
         case .choosePresence: return ChoosePresence(self.id(), self.presenceChoice())

@@ -41,6 +41,8 @@ extension ValueGenerator {
             Sample("relayErasure", ShardEffect.relayErasure(erasure, username: "a", shard: ShardID(7))),
             Sample("relayErasures", ShardEffect.relayErasures([ErasedAccount(erasure, username: "a")])),
             Sample("demoteBots", ShardEffect.demoteBots([person], owner: person, from: .admin, to: .member)),
+            Sample("reopenInbox", ShardEffect.reopenInbox(person)),
+            self.sample("any") { OpenNotifications(records: [$0.notificationRecord()], generation: 3) },
             Sample("removeHooks", ShardEffect.removeHooks(ofBot: person)),
             self.sample("key") { values -> RotateSession in
                 var command = RotateSession(values.id(), values.id(), generation: values.number())

@@ -62,6 +62,7 @@ extension ValueGenerator {
         case .identities: return SignOnSamples.find
         case .exportPart: return ExportSamples.messages
         case .holds: return HoldSamples.list
+        case .openNotifications: return ListOpenNotifications(self.id())
         case .holdUsage: return HoldSamples.usage
         case .heldChannels: return HoldSamples.channels
         case .heldEvents: return HoldSamples.events

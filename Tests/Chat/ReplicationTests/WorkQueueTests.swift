@@ -63,15 +63,36 @@ import Testing
         #expect(steps == expected)
     }
 
-    @Test func `short reads add up to a delay, and waiting for a thread does not`() {
+    @Test func `slow reads add up to a delay, and waiting for a thread does not`() {
         var queue = self.queue(threads: 1, [1, 1, 2])
         _ = self.step(&queue, at: 0)
-        _ = self.step(&queue, at: 50, ended: [1])
-        _ = self.step(&queue, at: 90, ended: [2])
-        let early: [WorkStrand] = queue.strands(delayedBy: .milliseconds(80), at: self.time(119))
-        let late: [WorkStrand] = queue.strands(delayedBy: .milliseconds(80), at: self.time(120))
+        _ = self.step(&queue, at: 150, ended: [1])
+        _ = self.step(&queue, at: 190, ended: [2])
+        let early: [WorkStrand] = queue.strands(delayedBy: .milliseconds(180), at: self.time(219))
+        let late: [WorkStrand] = queue.strands(delayedBy: .milliseconds(180), at: self.time(220))
         #expect(early.isEmpty)
         #expect(late == [self.file(1)])
+    }
+
+    @Test func `many quick reads make a wait, and no slow file`() {
+        var queue = self.queue(threads: 2, Array(repeating: 1, count: 700))
+        _ = self.step(&queue, at: 0)
+        for turn in 1...500 { _ = self.step(&queue, at: turn * 10, ended: [1]) }
+        #expect(queue.strands(delayedBy: .seconds(2), at: self.time(5_000)).isEmpty)
+        #expect((.milliseconds(1_990) ... .milliseconds(2_000)).contains(queue.expectedWait(in: self.file(1))))
+        #expect(queue.expectedWait(in: self.file(2)) <= .milliseconds(10))
+
+        for shard in UInt16(2)...41 {
+            for _ in 0..<10 { queue.add(0, to: self.file(shard), at: self.time(5_000)) }
+        }
+        #expect(queue.expectedWait(in: self.file(2)) > .seconds(2))
+    }
+
+    @Test func `one stall does not make the next reads seem late`() {
+        var queue = self.queue(threads: 1, Array(repeating: 1, count: 50))
+        _ = self.step(&queue, at: 0)
+        _ = self.step(&queue, at: 60_000, ended: [1])
+        #expect(queue.expectedWait(in: self.file(1)) < .milliseconds(200))
     }
 
     @Test(.timeLimit(.minutes(1))) func `a pool of one thread goes on while a file hangs`() async {

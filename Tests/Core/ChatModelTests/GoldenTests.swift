@@ -16,7 +16,10 @@ import Testing
         let solo = Sample("solo", PersonErasure(messages: .delete, solo: [channel]))
         let origin = AccountOrigin(.open, role: .member)
         let reservation = Sample("origin", DirectoryState.Reservation(displayName: "a", invite: nil, origin: origin))
-        let now = (values.samples() + [erasure, solo, reservation]).map { "\($0.name) \(Self.hexadecimal($0.bytes))" }
+        var inbox = Inbox(emptyAfter: 9)
+        inbox.settled = SettledEntries(generation: 1, through: 8, open: [2, 7])
+        let records = [erasure, solo, reservation, Sample("settled", inbox)]
+        let now = (values.samples() + records).map { "\($0.name) \(Self.hexadecimal($0.bytes))" }
         let golden = Golden.table.split(separator: "\n").map(String.init)
         for line in Set(golden).subtracting(now).sorted() {
             Issue.record("No sample has these bytes any more: \(line)")

@@ -47,7 +47,7 @@ import Testing
         return try self.rowsRead(rows, ItemPage(piecesAfter: nil), as: .keptFiles(limit: 10))
     }
 
-    private func inbox(_ count: UInt64) throws -> Int {
+    private func inbox(_ count: UInt64, open: [UInt64]? = nil) throws -> Int {
         let rows: [RowChange] = (1...count).map { number in
             let record = NotificationRecord(
                 number: number, kind: .mention, message: nil, actor: nil, text: "", at: .zero, isQuiet: false)
@@ -56,12 +56,20 @@ import Testing
         let page = ItemPage(
             kind: .notification, from: ItemKey.of(user(1), 0), to: ItemKey.of(user(2), 0), limit: 1_000,
             isDescending: true)
+        if let open {
+            let wanted = OpenNotificationRows(user: user(1), numbers: open, generation: 0)
+            return try self.rowsRead(rows, page, as: .openNotifications(wanted))
+        }
         return try self.rowsRead(rows, page, as: .notifications(kind: nil, unreadOnly: false, limit: 10, unread: 1))
     }
 
     @Test func `a page of the audit log or the inbox reads as much at ten times the history`() throws {
         #expect(try [self.audit(300, action: nil), self.audit(3_000, action: nil)] == [22, 22])
         #expect(try [self.inbox(100), self.inbox(1_000)] == [22, 22])
+    }
+
+    @Test func `a count reads no settled entries between an old unread one and the new ones`() throws {
+        #expect(try self.inbox(1_000, open: [3, 997, 999, 1_000]) == 5)
     }
 
     @Test func `a filter reads on until the page is full or the log ends`() throws {

@@ -5,6 +5,7 @@ import ChatModel
 import ClusterModel
 import DequeModule
 import Logging
+import NIOCore
 import Projections
 import Raft
 
@@ -16,6 +17,7 @@ struct ReplicaPaging {
         let parts: [PagePart]
         /// When the read first ran.
         let since: UInt64
+        let deadline: NIODeadline?
         /// Gets nil when the pages are in memory, or else what to tell the asker.
         let resume: (ReadOutcome?) -> Void
     }
@@ -75,7 +77,7 @@ extension ShardReplica {
     ///   - installsPages: brings whole pages into the machine, instead of excerpts that only this function sees.
     /// - Returns: nil if it needs pages from the disk. `resume` then runs once, as a `Waiter`'s does.
     func readMachine<Value>(
-        _ read: (ShardMachine) -> Value, since: UInt64, installsPages: Bool = false,
+        _ read: (ShardMachine) -> Value, since: UInt64, deadline: NIODeadline? = nil, installsPages: Bool = false,
         orFetch resume: @escaping (ReadOutcome?) -> Void
     ) -> Value? {
         guard self.machine.mayFault else { return read(self.machine) }
@@ -92,7 +94,8 @@ extension ShardReplica {
         } else {
             let pages: [PageRange] = self.pagesToFetch(of: missing)
             self.paging.waiters.append(
-                ReplicaPaging.Waiter(pages: pages, parts: pages.isEmpty ? parts : [], since: since, resume: resume))
+                ReplicaPaging.Waiter(
+                    pages: pages, parts: pages.isEmpty ? parts : [], since: since, deadline: deadline, resume: resume))
             self.fetchPages()
         }
         return nil
@@ -195,7 +198,8 @@ extension ShardReplica {
         if !screened.isEmpty, !screened.contains(where: self.machine.isOnDisk) { self.resumeScreening() }
         let patience: UInt64 = self.host.settings.paging.readMillisecondsMax
         while let waiter = self.paging.waiters.first {
-            let isLate: Bool = self.host.milliseconds - waiter.since >= patience
+            let isLate: Bool =
+                self.host.milliseconds - waiter.since >= patience || self.host.hasExpired(waiter.deadline)
             let waits: Bool =
                 waiter.pages.contains(where: self.machine.isOnDisk) || waiter.parts.contains(where: { self.lacks($0) })
             guard isLate || !waits else { break }

@@ -30,7 +30,7 @@ extension ChatActions {
             switch results[pending[index]] {
             case .success(let person): found[index] = person
             case .failure(.refused(.notFound)): break
-            case .failure(.unavailable) where consistency != .local: stopped.append(index)
+            case .failure(let error) where error.isShardUnavailable && consistency != .local: stopped.append(index)
             case .failure(.refused(let refusal)): throw Problem(refusal)
             case .failure(let error): throw error
             }

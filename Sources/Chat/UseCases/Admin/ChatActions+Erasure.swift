@@ -58,7 +58,8 @@ extension ChatActions {
                     status.isDone = false
                 }
                 if part.channelsLeft > 0 || part.messages != asked.messages { status.isDone = false }
-            case .success(nil), .failure(.unavailable): status.isDone = false
+            case .success(nil): status.isDone = false
+            case .failure(let error) where error.isShardUnavailable: status.isDone = false
             case .failure(let error): throw error
             }
         }

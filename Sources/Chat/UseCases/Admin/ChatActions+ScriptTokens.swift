@@ -58,7 +58,7 @@ extension ChatActions {
         let found: [ScriptToken]
         do {
             found = try await self.answer(query)
-        } catch ServiceError.unavailable where duringOutage {
+        } catch let error as ServiceError where error.isShardUnavailable && duringOutage {
             found = known
         }
         guard let token = found.first else {

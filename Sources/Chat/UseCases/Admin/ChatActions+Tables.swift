@@ -60,7 +60,7 @@ extension ChatActions {
         for (shard, pending) in asked {
             switch results[pending] {
             case .success(let page): pages[shard] = page
-            case .failure(.unavailable): continue
+            case .failure(let error) where error.isShardUnavailable: continue
             case .failure(.refused(let refusal)): throw Problem(refusal)
             case .failure(let error): throw error
             }

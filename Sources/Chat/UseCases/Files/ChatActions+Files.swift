@@ -82,7 +82,7 @@ extension ChatActions {
                     } catch let problem as Problem where problem.code == .notFound {
                         // Nothing is found in a channel that one may not see.
                         return FoundFiles()
-                    } catch ServiceError.unavailable {
+                    } catch let error as ServiceError where error.isShardUnavailable {
                         return FoundFiles(stopped: [shard])
                     }
                 }

@@ -65,36 +65,8 @@ extension ChatActions {
 
     /// All unread entries, newest first.
     private func unreadEntries(of reader: Principal, _ consistency: Consistency) async throws -> [NotificationView] {
-        let entries = try await self.answer(ListNotifications(unreadOf: reader.user), consistency).notifications
-        return try await self.chat.read(consistency: consistency) { self.unsettled(entries, of: reader, adding: &$0) }
-            .entries
-    }
-
-    package struct UnreadEntries: Sendable {
-        package let entries: [NotificationView]
-        /// False if a shard has not answered. That keeps nobody from the inbox: its entries stay unread.
-        package let isExact: Bool
-    }
-
-    /// Those of `entries` whose messages are neither read, deleted nor out of sight.
-    package func unsettled(
-        _ entries: [NotificationView], of reader: Principal, isOptional: Bool = false, adding reads: inout ReadSet
-    ) -> PendingResult<UnreadEntries> {
-        let messages = Set(entries.compactMap(\.record.settlingMessage)).sorted()
-        let parts = messages.sortedGroups { self.chat.shard(of: $0.channel) }
-            .map { reads.add(FindSettled($0.value, viewer: reader), isOptional: isOptional) }
-        return PendingResult { results in
-            let found = parts.compactMap { try? results[$0].get() }
-            let settled = Set(found.joined())
-            let left = entries.filter { entry in entry.record.settlingMessage.map { !settled.contains($0) } ?? true }
-            return .success(UnreadEntries(entries: left, isExact: found.count == parts.count))
+        try await self.chat.unreadEntries(of: reader, consistency).records.map {
+            NotificationView(record: $0, isRead: false)
         }
-    }
-}
-
-extension ListNotifications {
-    /// All entries that the user has not marked as read.
-    package init(unreadOf user: UserID) {
-        self.init(user, kind: nil, unreadOnly: true, before: nil, limit: Self.limitMax)
     }
 }

@@ -113,7 +113,8 @@ extension ChatActions {
                 case .success(let found): for view in found { views[view.id] = view }
                 // A second round reads them one by one, so that a damaged message costs only its own row.
                 case .failure(.damaged) where group.count > 1: groups += group.map { [$0] }
-                case .failure(.damaged), .failure(.unavailable): unavailable.append(group[0].channel)
+                case .failure(let error) where error.isShardUnavailable || error == .damaged:
+                    unavailable.append(group[0].channel)
                 case .failure(let error): throw error
                 }
             }

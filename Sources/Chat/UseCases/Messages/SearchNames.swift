@@ -190,7 +190,7 @@ struct SearchNames {
             return true
         } catch let problem as Problem where problem.code == .notFound {
             return false
-        } catch ServiceError.unavailable {
+        } catch let error as ServiceError where error.isShardUnavailable {
             return true
         }
     }

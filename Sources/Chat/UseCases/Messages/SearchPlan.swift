@@ -69,7 +69,7 @@ struct SearchPlan {
                 }
             }
             self.request = request
-        } catch ServiceError.unavailable {
+        } catch let error as ServiceError where error.isShardUnavailable {
             // Whom a guest knows may depend on a stopped shard.
             self.hasAllShards = false
         }

@@ -17,7 +17,7 @@ extension OAuthActions {
                 group.addTask {
                     do throws(ServiceError) {
                         return try await chat.answer(ListSessions(user), consistency: consistency)
-                    } catch .unavailable {
+                    } catch let error where error.isShardUnavailable {
                         return []
                     }
                 }

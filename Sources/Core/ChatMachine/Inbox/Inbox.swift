@@ -5,7 +5,8 @@ import ClusterModel
 /// The entries themselves are on disk only. The newest 1,000 are kept, so the unread ones are bits in a ring of 1,024;
 /// an inbox that is read through holds no ring. Bulk entries (`NotificationKind.isBulk`) do not push out the others:
 /// these are spared while they are unread, until 1,000 newer entries of their own sort are kept.
-struct Inbox: Sendable, Equatable {
+struct Inbox: Sendable, Equatable, Extensible {
+    static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.settled, since: .seventh)]
     static let entriesMax: UInt64 = 1000
     private static let words = 16
 
@@ -21,6 +22,7 @@ struct Inbox: Sendable, Equatable {
     private var bulkRing: [UInt64] = []
     /// Unread entries at or below the floor, ascending.
     private var spared: [UInt64] = []
+    var settled: SettledEntries?
 
     init() {}
 
@@ -83,6 +85,13 @@ struct Inbox: Sendable, Equatable {
         return spared + (self.floor + 1...min(number, self.next - 1)).filter(self.isUnread)
     }
 
+    /// The unread entries after `number`, oldest first.
+    func unread(after number: UInt64) -> [UInt64] {
+        let spared = self.spared.filter { $0 > number }
+        guard !self.ring.isEmpty, number < self.next else { return spared }
+        return spared + (max(number, self.floor) + 1..<self.next).filter(self.isUnread)
+    }
+
     /// How many entries after `number` are unread.
     func unreadCount(after number: UInt64) -> Int {
         guard number > self.floor else { return Int(self.unread) - self.spared.count { $0 <= number } }
@@ -117,7 +126,7 @@ extension Inbox: Wire {
     /// `next var · floor var · ring [u64]`, the ring of 16 words or none. With bulk entries, their ring and the steps
     /// between the spared numbers follow.
     func encode(into writer: inout ByteWriter) {
-        writer.writeVariable(self.next)
+        writer.write(fieldsOf: self, beforeVariable: self.next)
         writer.writeVariable(self.floor)
         writer.writeCount(self.ring.count)
         for word in self.ring { writer.write(word) }
@@ -128,6 +137,7 @@ extension Inbox: Wire {
     }
 
     init(from reader: inout ByteReader) throws(WireError) {
+        try reader.readFields().assign(to: &self)
         self.next = try reader.readVariable()
         self.floor = try reader.readVariable()
         // No log is so long that the numbers could run out.

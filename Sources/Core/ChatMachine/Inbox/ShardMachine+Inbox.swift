@@ -86,7 +86,21 @@ extension ShardMachine {
         return self.users[user]?.extras.settings?.quiet?.covers(time) ?? false
     }
 
-    private mutating func putInbox(of user: UserID, _ effects: inout ApplyEffects) {
+    /// The channel's side: entries that counts have settled may be unread again.
+    mutating func noteMarkerMovedBack(of user: UserID, _ effects: inout ApplyEffects) {
+        if self.rules >= .seventh { self.send(.reopenInbox(user), to: .user(user), &effects) }
+    }
+
+    mutating func reopenInbox(of user: UserID, _ effects: inout ApplyEffects) {
+        guard let index = self.users.index(forKey: user), self.users.values[index].extras.inbox.unread > 0 else {
+            return
+        }
+        // Devices may have counted between the marker's frame and this effect.
+        if self.users.values[index].extras.inbox.reopen() { effects.notices.append((user, .notificationsRead)) }
+        self.putInbox(of: user, &effects)
+    }
+
+    mutating func putInbox(of user: UserID, _ effects: inout ApplyEffects) {
         guard let inbox = self.users[user]?.extras.inbox else { return }
         self.record(.put(kind: .inbox, key: RecordKey.of(user), value: inbox.encoded), &effects)
     }
@@ -131,7 +145,7 @@ extension ShardMachine {
 extension ChannelEntry {
     /// As `ShardMachine.isSettled` for a message on disk, or nil if that needs its page.
     ///
-    /// An inbox keeps its entries when their messages are read, so every count asks about messages from all of history.
+    /// An inbox keeps its entries when their messages are read, so a count may ask about messages from all of history.
     fileprivate func isSettledByOutline(_ seq: UInt64, for user: UserID) -> Bool? {
         guard let page = self.index.blockOutline(holding: seq) else { return nil }
         let isLive: Bool = page.events.isLive(seq)

@@ -44,6 +44,7 @@ extension ShardMachine {
         guard seq <= member.readSeq else { return self.readState(of: member, in: index) }
         member.readSeq = seq - 1
         self.replace(member, in: index, &effects)
+        self.noteMarkerMovedBack(of: actor.user, &effects)
         for mention in mentions {
             // The message may have been deleted since the caller read it.
             guard self.channels.values[index].index.isLive(mention) else { continue }

@@ -104,6 +104,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case putSurface = 162
     case announceSurface = 163
     case readNotifications = 51
+    case settleNotifications = 178
     case choosePresence = 52
     case changeScheduled = 54
     case changePassword = 55
@@ -316,6 +317,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .putSurface: PutSurface.self
         case .announceSurface: AnnounceSurface.self
         case .readNotifications: ReadNotifications.self
+        case .settleNotifications: SettleNotifications.self
         case .choosePresence: ChoosePresence.self
         case .changeScheduled: ChangeScheduled.self
         case .changePassword: ChangePassword.self

@@ -110,6 +110,7 @@ extension ItemAnswer {
                 if !unreadOnly || !view.isRead { views.append(view) }
             }
             return .notifications(views, unread: unread)
+        case .openNotifications(let wanted): return ListOpenNotifications.result.wrap(try wanted.answer(rows))
         case .drafts(let places):
             // Both are sorted by channel and thread; a text is the whole value of its row.
             var texts: [[UInt8]: String] = [:]

@@ -66,6 +66,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case grants = 49
     case oauthClients = 50
     case notifications = 39
+    case openNotifications = 48
     case drafts = 40
     case scheduled = 41
     case reminders = 42
@@ -183,6 +184,7 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .grants: ListGrants.self
         case .oauthClients: ListOAuthClients.self
         case .notifications: ListNotifications.self
+        case .openNotifications: ListOpenNotifications.self
         case .drafts: ListDrafts.self
         case .scheduled: ListScheduled.self
         case .reminders: ListReminders.self

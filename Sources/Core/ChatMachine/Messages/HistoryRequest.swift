@@ -51,6 +51,7 @@ package enum ItemAnswer: Hashable, Sendable {
     case flags
     /// Whether each was read is told by the row of the same key of `.notificationRead`.
     case notifications(kind: NotificationKind?, unreadOnly: Bool, limit: Int, unread: UInt32)
+    case openNotifications(OpenNotificationRows)
     /// The texts of the drafts, whose places and times the machine knows.
     case drafts([Draft])
     case keyed

@@ -234,6 +234,7 @@ extension ShardMachine {
         self.put(
             ThreadFollow(user: actor.user, isFollowing: true, readSeq: seq - 1), of: root.id.seq, in: root.index,
             &effects)
+        self.noteMarkerMovedBack(of: actor.user, &effects)
         let after = self.boundedState(of: root, for: actor.user)
         effects.asides.append(
             (root.id.channel, actor.user, .threadReadUpdated(root.id, seq: after.readSeq, unread: after.unread)))

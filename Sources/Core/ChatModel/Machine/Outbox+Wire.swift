@@ -41,6 +41,7 @@ extension ShardEffect: Wire {
         case notify = 8
         case ring = 33
         case ringEnded = 34
+        case reopenInbox = 40
         case updateWatches = 138
         case beginWatches = 139
         case shardRecreated = 62
@@ -174,6 +175,9 @@ extension ShardEffect: Wire {
             writer.write(Kind.ring)
             writer.write(user)
             writer.write(ring)
+        case .reopenInbox(let user):
+            writer.write(Kind.reopenInbox)
+            writer.write(user)
         case .ringEnded(let user, let call, let isMissed):
             writer.write(Kind.ringEnded)
             writer.write(user)
@@ -348,6 +352,7 @@ extension ShardEffect: Wire {
                 try reader.read(), try reader.read(), actor: try reader.read(), at: try reader.read(),
                 try reader.readArray(bytesEach: 16))
         case .ring: self = .ring(try reader.read(), try reader.read())
+        case .reopenInbox: self = .reopenInbox(try reader.read())
         case .ringEnded: self = .ringEnded(try reader.read(), try reader.read(), isMissed: try reader.read())
         case .updateWatches: self = .updateWatches(try reader.read())
         case .beginWatches: self = .beginWatches

@@ -57,7 +57,7 @@ struct TableRoutes: Sendable {
         let ends: [AccountEnd]
         do {
             ends = try await self.actions.answer(query, consistency)
-        } catch ServiceError.unavailable {
+        } catch let error as ServiceError where error.isShardUnavailable {
             ends = try await self.actions.answer(query, .local)
         }
         return Dictionary(ends.map { ($0.user, $0.at) }) { first, _ in first }

@@ -138,7 +138,7 @@ struct InteractionRoutes: Sendable {
             try await self.actions.requireCurrentDirectory()
             let responder = try AppResponder(
                 token: call.context.parameters.get("token") ?? "", self.actions, baseURL: self.baseURLForApps(call))
-            call.context.caller?.identify(as: responder.bot)
+            call.context.caller.identify(as: responder.bot)
             try self.limits.requests.spend(responder.bot, call.context)
             let arguments = try await call.slackArguments()
             let payload = try arguments.json("payload")?.asObject ?? arguments.object

@@ -105,7 +105,7 @@ struct SlackRoutes: Sendable {
         case .failure(.providerUnavailable): throw AuthFailure.providerUnavailable.problem
         case .failure(.missing), .failure(.invalid): throw SlackRefusal("invalid_auth", "The token is not valid.")
         case .success(let authenticated):
-            call.context.caller?.identify(as: authenticated.actor.user)
+            call.context.caller.identify(as: authenticated.actor.user)
             try self.limits.requests.spend(authenticated.actor.user, call.context)
             guard try await !self.actions.chat.lacksSecondFactor(authenticated.actor) else {
                 throw SlackRefusal("two_factor_setup_required", ProblemCode.secondFactorRequired.title)

@@ -195,7 +195,7 @@ struct OAuthEndpoints: Sendable {
         try await self.server.actions.requireCurrentDirectory()
         let grant: UserSession? = try await self.keyWatch.verifying { try oauth.grant(namedIn: form) }
         if let grant {
-            context.caller?.identify(as: grant.user)
+            context.caller.identify(as: grant.user)
             try self.budget.spend(grant.session, context)
         }
         return (form, try await oauth.authenticate(client: id, secret: secret, mayAsk: grant != nil))

@@ -55,7 +55,7 @@ extension ObjectRoutes {
         try await self.actions.requireCurrentDirectory()
         let now = self.actions.now()
         let signing = try self.verify(signature, of: signed, for: grant, at: now)
-        context.caller?.identify(as: grant.actor.user)
+        context.caller.identify(as: grant.actor.user)
         guard isForBucket || grant.file == file else {
             throw ObjectError(.accessDenied, "The access key is for another file.")
         }

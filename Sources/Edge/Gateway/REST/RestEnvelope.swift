@@ -21,6 +21,7 @@ struct RestEnvelope: RouterMiddleware {
     let nodes: @Sendable () -> NodeOrigins
     let proxies: TrustedProxies
     let accessLog: AccessLog?
+    let routes: RouteMeter?
 
     func handle(
         _ request: Request, context: RestContext, next: (Request, RestContext) async throws -> Response
@@ -31,7 +32,6 @@ struct RestEnvelope: RouterMiddleware {
             forwardedProto: request.headers[values: .forwardedProto])
         context.requestID = RequestLabel.label(for: request.headers[.requestID])
         context.logger[metadataKey: "request.id"] = .string(context.requestID)
-        if self.accessLog != nil { context.caller = AccessLog.Caller() }
         let start = ContinuousClock.now
         let origin = request.headers[.origin].flatMap { self.nodes().admits($0) ? $0 : nil }
         var response: Response
@@ -59,11 +59,15 @@ struct RestEnvelope: RouterMiddleware {
         }
         let elapsed = ContinuousClock.now - start
         self.meter.record(request.method, response.status, elapsed)
+        let pattern = RestMeter.methods.contains(request.method) ? context.endpointPath : nil
+        self.routes?.record(
+            pattern.map { "\(request.method.rawValue) \($0)" } ?? RouteMeter.otherRoute,
+            from: context.caller.userID.map { .user($0) } ?? .address(context.source.address), took: elapsed)
         self.accessLog?.record(
             AccessLog.Entry(
                 requestID: context.requestID, client: context.source.address, method: request.method.rawValue,
                 route: context.endpointPath, status: response.status.code, elapsed: elapsed,
-                user: context.caller?.userID, userAgent: request.headers[.userAgent]))
+                user: context.caller.userID, userAgent: request.headers[.userAgent]))
         context.logger.debug(
             "Request completed",
             metadata: [
@@ -142,7 +146,7 @@ enum RequestLabel {
 
 /// Counts answers by method and class of status.
 struct RestMeter: Sendable {
-    private static let methods: [HTTPRequest.Method] = [.get, .post, .put, .patch, .delete, .head]
+    static let methods: [HTTPRequest.Method] = [.get, .post, .put, .patch, .delete, .head]
     private let counters: [Counter]
     private let seconds: Histogram
 

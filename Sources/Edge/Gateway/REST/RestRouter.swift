@@ -10,6 +10,7 @@ package struct RestSettings: Sendable {
     package var servesMetrics: Bool = true
     package var trustedProxies: TrustedProxies = TrustedProxies()
     package var accessLog: AccessLog?
+    package var routeMeter: RouteMeter?
     package var page: PageSource = .program
 
     package init() {}
@@ -23,7 +24,8 @@ package func buildRouter(
     let nodes: @Sendable () -> NodeOrigins = { NodeOrigins(dispatcher.actions.chat.directory.registry) }
     router.add(
         middleware: RestEnvelope(
-            meter: RestMeter(metrics), nodes: nodes, proxies: settings.trustedProxies, accessLog: settings.accessLog))
+            meter: RestMeter(metrics), nodes: nodes, proxies: settings.trustedProxies, accessLog: settings.accessLog,
+            routes: settings.routeMeter))
     let own = NodeRoutes(
         actions: dispatcher.actions, authenticator: dispatcher.authenticator,
         metrics: settings.servesMetrics ? metrics : nil)

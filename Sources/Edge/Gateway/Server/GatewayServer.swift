@@ -72,7 +72,8 @@ package final class GatewayServer: Sendable {
         let sessions = SessionTable(socketsMax: settings.socket.socketsPerSessionMax)
         let sockets = SocketServices(
             settings: settings.socket, rateLimits: settings.rateLimits, service: service,
-            authenticator: authenticator, hub: hub, sessions: sessions, logger: logger, jobs: addJob)
+            authenticator: authenticator, hub: hub, sessions: sessions, routeMeter: settings.routeMeter, logger: logger,
+            jobs: addJob)
         let loops = group.makeIterator().map { SocketLoop(loop: $0, services: sockets) }
         self.http1 = HTTP1Channel(responder: Self.responder(routes, logger: logger))
         self.http2 = HTTP2Channel(

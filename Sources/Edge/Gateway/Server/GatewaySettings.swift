@@ -26,6 +26,7 @@ package struct GatewaySettings: Sendable {
     package var allowedOrigins: [String]
     package var trustedProxies = TrustedProxies()
     package var accessLog: AccessLog?
+    package var routeMeter: RouteMeter?
     package var limits: ListenerLimits
     package var socket: SocketSettings
     /// nil where Slack apps cannot connect.

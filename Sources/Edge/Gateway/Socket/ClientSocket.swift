@@ -286,6 +286,7 @@ final class ClientSocket: ChannelInboundHandler {
             self.isCutting = true
             self.cutWhenFlushed()
         }
+        if let route = effect.route { self.loop.services.routeMeter?.record(route, from: .user(self.user)) }
     }
 
     private func sayClose(_ code: UInt16, _ reason: String, isFinal: Bool) {

@@ -19,8 +19,8 @@ struct ReadyListReads {
     private var layout: PendingResult<SidebarLayout>?
     private var saved: PendingResult<[SavedMessage]>?
     private var drafts: PendingResult<[Draft]>?
-    private var entries: PendingResult<[NotificationView]>?
-    private var unread: PendingResult<ChatActions.UnreadEntries>?
+    private var entries: PendingResult<OpenNotifications>?
+    private var unread: PendingResult<UnreadEntries>?
     private var bodies: ReadyListBodies
 
     /// Adds the reads of the user's shard.
@@ -36,7 +36,7 @@ struct ReadyListReads {
         // These two wait for the disk.
         if wanted.contains(.drafts) { self.drafts = reads.add(ListDrafts(actor.user), isOptional: true) }
         if wanted.contains(.notifications) {
-            self.entries = reads.add(ListNotifications(unreadOf: actor.user), isOptional: true).map { $0.notifications }
+            self.entries = actions.chat.openEntries(of: actor.user, isOptional: true, adding: &reads)
         }
     }
 
@@ -52,14 +52,16 @@ struct ReadyListReads {
         self.drafts = results.value(of: self.drafts).map { actions.visible($0, of: actor, adding: &reads) }
         // Old entries may need pages of history from the disk.
         self.unread = results.value(of: self.entries).map {
-            actions.unsettled($0, of: actor, isOptional: true, adding: &reads)
+            actions.chat.unreadEntries(among: $0, of: actor, .linearizable, isOptional: true, adding: &reads)
         }
     }
 
     /// Takes what the channels' shards have said.
     mutating func finish(_ results: ReadResults, _ directory: DirectorySnapshot) async -> ReadyListBodies {
         if let drafts = results.value(of: self.drafts) { self.bodies.set(.drafts) { $0.drafts(drafts) } }
-        if let unread = results.value(of: self.unread), unread.isExact { await self.setNotifications(unread.entries) }
+        if let unread = results.value(of: self.unread), unread.undecided.isEmpty {
+            await self.setNotifications(unread.records.map { NotificationView(record: $0, isRead: false) })
+        }
         let actor = self.actor
         // This node's copy may still lack a new account, and with it the role that decides.
         if directory.accounts[actor.user] != nil {

@@ -24,6 +24,7 @@ struct SocketServices: Sendable {
     let authenticator: Authenticator
     let hub: FanoutHub
     let sessions: SessionTable
+    let routeMeter: RouteMeter?
     let logger: Logger
     /// Work that waits for shards; the server awaits its end.
     let jobs: AsyncStream<@Sendable () async -> Void>.Continuation

@@ -108,7 +108,7 @@ extension ProblemCode {
             has reserved the name. Nothing was applied.
             """
         case .outcomeUnknown: "The request may have been applied, in whole or in part."
-        case .overloaded: "A queue is full. Nothing was applied."
+        case .overloaded: "A queue is full, or a read could not start in time. Nothing was applied."
         case .searchBehind: "The search index is catching up or being rebuilt."
         case .notReady: "The node has not joined the cluster yet, or has not caught up with it. Try another node."
         case .peerUnavailable: "Socket only: the seat that a signal is for is gone, or is reconnecting."

@@ -15,8 +15,7 @@ package struct RestContext: RequestContext {
     package var requestID = ""
     /// What the caller's budget looks like, for the `RateLimit` headers; filled while the request runs.
     package let allowance = AllowanceBox()
-    /// nil without an access log.
-    package var caller: AccessLog.Caller?
+    package let caller: AccessLog.Caller = AccessLog.Caller()
 
     package init(source: ApplicationRequestContextSource) {
         self.coreContext = .init(source: source)

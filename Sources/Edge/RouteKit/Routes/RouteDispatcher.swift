@@ -59,7 +59,7 @@ package struct RouteDispatcher: Sendable {
             throw Problem(.invalidToken, detail: "The ticket is not valid, or has expired.")
         }
         let actor: Principal = try await self.actions.holder(of: ticket)
-        context.caller?.identify(as: actor.user)
+        context.caller.identify(as: actor.user)
         try self.limits.requests.spend(actor.user, context)
         try await self.checkSecondFactor(of: actor)
         return (ticket, actor)
@@ -90,7 +90,9 @@ package struct RouteDispatcher: Sendable {
                 account = try await self.actions.account(actor.user)
                 // All old keys have ended, and this node has not heard of it yet.
                 guard try await current.lasting == trusted else { throw AuthFailure.notReady.problem }
-            } catch ServiceError.unavailable where route.traits.contains(.worksWithoutDirectory) {
+            } catch let error as ServiceError
+                where error.isShardUnavailable && route.traits.contains(.worksWithoutDirectory)
+            {
                 return (actor, scopes)
             }
             guard account.deactivatedAt == nil else { throw AuthFailure.revoked.problem }
@@ -110,7 +112,7 @@ package struct RouteDispatcher: Sendable {
         case .failure(let failure):
             throw failure.problem
         case .success(let authenticated):
-            context.caller?.identify(as: authenticated.actor.user)
+            context.caller.identify(as: authenticated.actor.user)
             if !operation.traits.contains(.unlimitedForAdministrators) || authenticated.actor.role != .admin {
                 try self.limits.requests.spend(authenticated.actor.user, context)
             }

@@ -1,6 +1,7 @@
 extension ClusterReport {
     private static let faultsOfWarnings: [String: String] = [
         "bucket": "the bucket of files is unavailable", "backup_differs": "the nodes differ in archive or backup key",
+        "overloaded": "a node is overloaded",
     ]
 
     /// Why the cluster is not healthy, as docs/admin/monitoring.md defines it. Advice about zones or sizes is no fault.

@@ -126,6 +126,12 @@ extension ClusterNode {
         onLoop("roost_shard_slowdowns_total", "Times that a shard's file on this node became slow.") {
             Double($0.statistics.slowdowns)
         }
+        onLoop("roost_reads_refused_total", "Reads refused because they could not have started in time.") {
+            Double($0.readsRefused)
+        }
+        onLoop("roost_reads_expired_total", "Waiting reads dropped because their deadline had passed.") {
+            Double($0.readsExpired)
+        }
         onLoop("roost_reads_vouched_total", "Reads from other nodes confirmed without an extra heartbeat round.") {
             Double($0.statistics.readsVouched)
         }

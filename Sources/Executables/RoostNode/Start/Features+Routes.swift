@@ -23,6 +23,7 @@ extension Features {
         settings.page = context.settings.webFolder.map { PageSource.folder($0) } ?? .program
         settings.trustedProxies = context.settings.trustedProxies
         settings.accessLog = context.accessLog
+        settings.routeMeter = context.routeMeter
         return buildRouter(serving: table, through: dispatcher, settings: settings)
     }
 

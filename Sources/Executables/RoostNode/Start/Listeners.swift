@@ -33,8 +33,7 @@ struct Listeners: Sendable {
         self.httpAddress = "\(PeerAddress(host: http.host, port: UInt16(http.port)))"
         self.redirects = try await Self.startRedirects(
             context, features.service, to: gateway, httpsPort: http.port, settings: settings)
-        self.metrics = try await MetricsListener.start(
-            context.settings.metricsListen, service: features.service, group: context.group)
+        self.metrics = try await MetricsListener.start(context.settings.metricsListen, service: features.service)
     }
 
     /// - Parameter what: the option and its value, for the error.
@@ -54,6 +53,7 @@ struct Listeners: Sendable {
         settings.trustedProxies = node.trustedProxies
         settings.hasManagedCertificate = node.acme != nil
         settings.accessLog = context.accessLog
+        settings.routeMeter = context.routeMeter
         settings.socketMode = features.apps.socketMode
         settings.prepareListener = { try context.descriptors.guardListener($0, for: .clients) }
         settings.isShort = { context.descriptors.admission(of: .clients) != .admitted }

@@ -1,11 +1,13 @@
 import Descriptors
 import Foundation
+import Gateway
 import Identity
 import Logging
 import NIOCore
 import NIOPosix
 import PeerTransport
 import RouteKit
+import Telemetry
 
 /// What every part of a node is built from: its settings, its disk and its threads.
 struct NodeContext: Sendable {
@@ -16,6 +18,7 @@ struct NodeContext: Sendable {
     /// At the start. The transport has the current ones.
     let clusterKeys: ClusterKeys
     let accessLog: AccessLog?
+    let routeMeter: RouteMeter = RouteMeter(.shared)
     /// Client and peer connections.
     let group: MultiThreadedEventLoopGroup
     /// One thread, so that busy clients never delay a heartbeat: all shards, and the connections that Raft speaks over.
