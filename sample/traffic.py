@@ -138,7 +138,8 @@ class Traffic:
             sent = self._send(channel, message, root, shares_draft=random.random() < DRAFT_SHARE)
             others = [each for each in members if each != message.author]
             readers = {each for each in others if random.random() < READER_SHARE}
-            for reader in readers:
+            # A reply does not show in the channel, so those who have that open write no marker.
+            for reader in set() if root else readers:
                 self.clients.tell(reader, "read", channel_id=sent["channel_id"], seq=sent["seq"])
             for follower in followers - {message.author}:
                 self.clients.call(follower, "PUT", f"/v1/threads/{root}/read", {"seq": sent["seq"]})

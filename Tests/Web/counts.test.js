@@ -16,7 +16,7 @@ const answer = (ref, read_seq, unread) => ({ type: "ok", ref, channel_id: genera
 async function withUnread(mentions, old) {
   const client = await openClient([{ seq: 3, read_seq: 2, unread: 1, mentions }])
   const group = (id, is_member) => ({ type: "group.updated", group: { id, handle: id, is_member } })
-  await client.receive(group("mine", true), group("theirs", false))
+  await client.receiveAndWait(group("mine", true), group("theirs", false))
   if (old) await client.load(0, [message(3, old)])
   return client
 }
@@ -44,50 +44,60 @@ for (
 ) {
   Deno.test(`an edit that ${name} ${asks ? "asks" : "does not ask"} for the counts`, async () => {
     const client = await withUnread(mentions, old)
-    await client.receive(edit(4, now))
+    await client.receiveAndWait(edit(4, now))
     assert.equal(client.sent("read").length, Number(asks))
   })
 }
 
 Deno.test("a mention that goes before its count has come is asked for again", async () => {
   const client = await withUnread(0, null)
-  await client.receive(edit(4, toMe), edit(5, plain))
+  await client.receiveAndWait(edit(4, toMe))
+  await client.receiveAndWait(edit(5, plain))
+  assert.equal(client.sent("read").length, 1)
+  await client.receive(answer(client.sent("read")[0].ref, 2, 1))
+  await client.advance(1_000)
   assert.equal(client.sent("read").length, 2)
 })
 
 Deno.test("a message that this page has counted is taken back without a request", async () => {
   const client = await withUnread(0, null)
-  await client.receive(created(message(4, toMe)), created(message(5)))
-  await client.receive(revised(6, "edited", message(5, { edited_at: timeOf(6) })), revised(7, "deleted", tombstone(4)))
+  await client.receiveAndWait(created(message(4, toMe)), created(message(5)))
+  await client.receiveAndWait(
+    revised(6, "edited", message(5, { edited_at: timeOf(6) })),
+    revised(7, "deleted", tombstone(4)),
+  )
   assert.deepEqual([client.sent("read"), client.channel.unread, client.channel.mentions], [[], 2, 0])
 })
 
 Deno.test("counts from the server may lack the deleted message already, so they are asked for", async () => {
   const client = await withUnread(0, null)
-  await client.receive(created(message(4)), { ...answer(undefined, 2, 1), type: "read.updated" })
-  await client.receive(revised(5, "deleted", tombstone(4)))
+  await client.receiveAndWait(created(message(4)), { ...answer(undefined, 2, 1), type: "read.updated" })
+  await client.receiveAndWait(revised(5, "deleted", tombstone(4)))
   assert.deepEqual([client.sent("read").length, client.channel.unread], [1, 1])
 })
 
 Deno.test("a deleted reply changes no counts", async () => {
   const client = await withUnread(0, null)
-  await client.receive(revised(4, "deleted", { ...tombstone(3), thread_id: `${general}.1` }))
+  await client.receiveAndWait(revised(4, "deleted", { ...tombstone(3), thread_id: `${general}.1` }))
   assert.deepEqual(client.sent("read"), [])
 })
 
 Deno.test("a missed deletion is in the counts of `ready`", async () => {
   const client = await withUnread(0, plain)
   await client.reconnect([{ seq: 5, read_seq: 2, unread: 1 }])
-  await client.receive(revised(4, "deleted", tombstone(3)), created(message(5)))
+  await client.receiveAndWait(revised(4, "deleted", tombstone(3)), created(message(5)))
   assert.deepEqual([client.sent("read"), client.channel.unread], [[], 1])
 })
 
 Deno.test("counts that a marker has overtaken do not move it back", async () => {
   const client = await withUnread(0, null)
-  await client.receive(created(message(4)), revised(5, "deleted", tombstone(3)))
-  await client.receive({ ...answer(undefined, 5, 0), type: "read.updated" }, answer(client.sent("read")[0].ref, 2, 1))
+  await client.receiveAndWait(created(message(4)), revised(5, "deleted", tombstone(3)))
+  await client.receiveAndWait(
+    { ...answer(undefined, 5, 0), type: "read.updated" },
+    answer(client.sent("read")[0].ref, 2, 1),
+  )
   assert.deepEqual([client.channel.read_seq, client.channel.unread], [5, 0])
-  await client.receive(answer(client.sent("read")[1].ref, 5, 0))
+  await client.receiveAndWait(answer(client.sent("read")[1].ref, 5, 0))
   assert.equal(client.sent("read").length, 2)
 })
 

@@ -68,10 +68,10 @@ Deno.test("an edit makes a new object, because views compare objects", async () 
 
 Deno.test("deleting an unread message that the node has counted asks it for the counts", async () => {
   const client = await withMessage()
-  await client.receive(revised(4, "deleted", tombstone(3)))
+  await client.receiveAndWait(revised(4, "deleted", tombstone(3)))
   assert.deepEqual(client.sent("read"), [])
   const counts = { type: "read.updated", channel_id: general, read_seq: 3, unread: 1, mentions: 0 }
-  await client.receive(created(message(5)), counts, revised(6, "deleted", tombstone(5)))
+  await client.receiveAndWait(created(message(5)), counts, revised(6, "deleted", tombstone(5)))
   const [{ ref, seq }] = client.sent("read")
   assert.equal(seq, 0)
   await client.receive({ type: "ok", ref, channel_id: general, read_seq: 3, unread: 0, mentions: 0 })

@@ -55,45 +55,54 @@ Deno.test("a keyword and a mention in a thread get their badges from their frame
   assert.equal(await countsAfter(client, 1_000), 0)
 })
 
+const threadMarker = (seq, unread) => ({ type: "thread.read", message_id: root, seq, unread })
+const alsoInChannel = { ...inThread, also_in_channel: true }
+
 for (
-  const [name, before, item, counts] of [
-    [
-      "its thread's marker",
-      { type: "thread.read", message_id: root, seq: 3, unread: 0 },
-      entry(3, "thread", inThread),
-      1,
-    ],
-    ["the channel's marker, for a follower", channelMarker, entry(3, "thread", inThread), 0],
-    ["the channel's marker, for anybody", channelMarker, entry(3, "mention", inThread), 1],
-    [
-      "the marker of a channel that shows it",
-      channelMarker,
-      entry(3, "thread", { ...inThread, also_in_channel: true }),
-      1,
-    ],
-    ["its deletion", revised(4, "deleted", tombstone(3)), entry(3, "thread", inThread), 1],
-    ["a reset", { type: "channel.reset", channel_id: general, seq: 9 }, entry(3, "thread", inThread), 1],
+  const [name, frame, item, counts, unread] of [
+    ["its thread's marker", threadMarker(3, 0), entry(3, "thread", inThread), 0, 0],
+    ["an earlier marker of its thread", threadMarker(2, 0), entry(3, "thread", inThread), 0, 1],
+    ["its channel's marker", channelMarker, entry(3, "mention"), 0, 0],
+    ["a marker, for a reminder", channelMarker, entry(3, "reminder"), 0, 1],
+    ["the channel's marker, for a follower", channelMarker, entry(3, "thread", inThread), 0, 1],
+    ["the channel's marker, for anybody", channelMarker, entry(3, "mention", inThread), 1, 1],
+    ["the marker of a channel that shows it", channelMarker, entry(3, "thread", alsoInChannel), 0, 0],
+    ["its deletion", revised(4, "deleted", tombstone(3)), entry(3, "thread", inThread), 0, 0],
   ]
 ) {
-  Deno.test(`a reply's entry that comes after ${name} causes ${counts} counts`, async () => {
-    const client = await open()
-    await client.receive(created(item.message), before, withoutMessage(item))
-    assert.equal(await countsAfter(client, 1_000), counts)
-  })
+  for (const order of ["before", "after"]) {
+    Deno.test(`an entry that comes ${order} ${name} causes ${counts} counts`, async () => {
+      const [client, frames] = [await open(), [withoutMessage(item), frame]]
+      await client.receive(created(item.message), ...(order === "before" ? frames : frames.reverse()))
+      const { inbox } = client
+      const shown = [inbox.unread, inbox.rows, inbox.storedPage({ unread: true }).items.length]
+      assert.deepEqual([await countsAfter(client, 1_000), shown], [counts, [unread, unread, unread]])
+    })
+  }
 }
 
-Deno.test("a frame that its message's deletion has overtaken announces no text, and causes a count", async () => {
+Deno.test("an entry after a reset, and a thread's marker that moves back, cause a count", async () => {
+  const reply = entry(3, "thread", inThread)
+  const reset = { type: "channel.reset", channel_id: general, seq: 9 }
+  for (const frames of [[reset, withoutMessage(reply)], [notified(reply), threadMarker(3, 0), threadMarker(2, 1)]]) {
+    const client = await open()
+    await client.receive(created(reply.message), ...frames)
+    assert.equal(await countsAfter(client, 1_000), 1)
+  }
+})
+
+Deno.test("a frame that its message's deletion has overtaken announces no text", async () => {
   const client = await open()
   const [reply, announced] = [entry(3, "thread", inThread), []]
   client.inbox.listen(({ message }) => announced.push(message))
   await client.receive(created(reply.message), revised(4, "deleted", tombstone(3)), notified(reply))
-  assert.deepEqual([announced, await countsAfter(client, 1_000)], [[undefined], 1])
+  assert.deepEqual([announced, await countsAfter(client, 1_000)], [[undefined], 0])
 })
 
 Deno.test("a count that fails at a connect is repeated", async () => {
   const client = await open()
   await client.reconnect([{}])
-  await (await client.request(route)).refuse("overloaded")
+  await (await client.request(route)).refuse("unavailable")
   await client.receive(...client.socket.sent.filter(({ ref }) => ref).map(({ ref }) => ({ type: "ok", ref })))
   let seconds = 1
   while (seconds < 20 && !await countsAfter(client, 1_000)) seconds += 1
@@ -128,7 +137,7 @@ Deno.test("a refused count is repeated later, unless the user waits for it", asy
     const client = await open()
     await client.receive(readElsewhere)
     await client.advance(300)
-    await (await client.request(route)).refuse("overloaded")
+    await (await client.request(route)).refuse("unavailable")
     if (isAwaited) client.inbox.recount(0)
     assert.deepEqual([await countsAfter(client, 1_000), await countsAfter(client, 3_100)], [Number(isAwaited), 1])
   }

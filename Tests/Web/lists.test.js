@@ -84,11 +84,11 @@ const marker = (channel_id, read_seq, unread) => ({ type: "read.updated", channe
 for (
   const [name, frame, counts] of [
     ["the deletion of another message", revised(6, "deleted", tombstone(4)), false],
-    ["the deletion of the entry's message", revised(6, "deleted", tombstone(5)), true],
+    ["the deletion of the entry's message", revised(6, "deleted", tombstone(5)), false],
     ["new counts at the same marker", marker(general, 2, 2), false],
     ["a marker before the entry", marker(general, 4, 1), false],
     ["a marker in another channel", marker(random, 9, 0), false],
-    ["a marker at the entry", marker(general, 5, 0), true],
+    ["a marker at the entry", marker(general, 5, 0), false],
     ["a marker that moves back", marker(random, 1, 1), true],
     ["leaving another channel", { type: "channel.left", channel_id: random }, false],
     ["leaving the entry's channel", { type: "channel.left", channel_id: general }, true],
@@ -113,9 +113,12 @@ for (
     [{ from: "12:00", to: "13:00", time_zone: "Mars/Olympus" }, true],
   ]
 ) {
-  Deno.test(`with the quiet hours ${Object.values(quiet_hours)} a message counts the inbox: ${counts}`, async () => {
+  Deno.test(`with the quiet hours ${Object.values(quiet_hours)} a reply counts the inbox: ${counts}`, async () => {
     const client = await open({ ...lists, settings: { notifications: { channels: {}, quiet_hours } } })
     await client.receive(created(message(6)))
+    await client.advance(3_000)
+    assert.deepEqual(await gets(client), [], "this message notifies nobody")
+    await client.receive(created(message(7, { thread_id: `${general}.1` })))
     await client.advance(3_000)
     assert.deepEqual(await gets(client), counts ? ["GET /v1/notifications"] : [])
   })

@@ -93,6 +93,7 @@ Deno.test("a marker that arrives during the read has the counts read again", asy
   const client = await reconnected([], [silent(1)])
   await client.receive({ type: "read.updated", channel_id: idOf(1), read_seq: 3, unread: 2, mentions: 0 })
   await respond(client, [silent(1)])
+  await client.advance(50)
   assert.deepEqual(client.sent("read").map(({ channel_id, seq }) => [channel_id, seq]), [[idOf(1), 0]])
 })
 

@@ -2502,6 +2502,7 @@ const phrases = {
       shards: "Shards",
       clock: "Reloj",
       disk: "Disco",
+      overloaded: "Sobrecarga",
       other: "Advertencia",
     },
     shards: "Shards",

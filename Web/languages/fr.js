@@ -2532,6 +2532,7 @@ const phrases = {
       shards: "Shards",
       clock: "Horloge",
       disk: "Disque",
+      overloaded: "Surcharge",
       other: "Avertissement",
     },
     shards: "Shards",

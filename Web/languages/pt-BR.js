@@ -2478,6 +2478,7 @@ const phrases = {
       shards: "Shards",
       clock: "Relógio",
       disk: "Disco",
+      overloaded: "Sobrecarga",
       other: "Aviso",
     },
     shards: "Shards",

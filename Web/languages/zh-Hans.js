@@ -2348,6 +2348,7 @@ const phrases = {
       shards: "分片",
       clock: "时钟",
       disk: "磁盘",
+      overloaded: "过载",
       other: "警告",
     },
     shards: "分片",

@@ -2,6 +2,7 @@
 
 import contextlib
 from collections import Counter
+from random import Random
 from unittest import mock
 
 import pytest
@@ -9,7 +10,7 @@ from roostkit.browser import Browser
 from roostkit.lived_in import lived_in
 from roostkit.load import until
 from roostkit.nodes import Cluster
-from roostkit.rest import register
+from roostkit.rest import login, register
 from selenium.common.exceptions import TimeoutException
 
 from sample.traffic import DRAFTS, Traffic
@@ -89,6 +90,50 @@ def test_live_traffic_makes_the_requests_of_the_web_client():
         page.type("\n")
         wait_for(simulated)
         assert set(sent()) - {"presence.watch", f"GET {LISTS['notifications']}"} == set(simulated)
+
+
+def test_live_traffic_reads_as_the_web_client_does(monkeypatch):
+    monkeypatch.setattr("sample.traffic.READER_SHARE", 1)
+    with Cluster(1) as cluster, Browser("about:blank") as page:
+        workspace = lived_in(cluster.start(), people=12, channels=6, messages=100)
+        channel, node = workspace.plan.channel("general"), cluster.nodes[0]
+        room, people = workspace.channel_ids["general"], {name: login(node, name) for name in ("ben", "priya")}
+        people["priya"].put(f"/v1/channels/{room}/read", {"seq": 1 << 31})
+        page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": RECORD})
+        page.driver.get(f"{node.http}/#/c/{room}")
+        page.sign_in("priya")
+        page.find(".channel .message")
+        simulated = []
+
+        def settle():
+            page.wait_for_frame()
+            for _ in range(3):
+                run_timers(page)
+
+        def act(name, kind, **fields):
+            if name == "priya" and kind not in ("send", "typing.start"):
+                simulated.append(kind)
+            if kind == "react":
+                people[name].put(f"/v1/messages/{fields['message_id']}/reactions/👍").raise_for_status()
+            message = kind == "send" and people[name].post("/v1/messages", fields).json()
+            if message and name == "priya":
+                page.go(f"#/c/{room}/t/{message['seq']}")
+                page.find(".thread .message", message["text"])
+                settle()
+                page.execute_script("sent = []")
+            settle()
+            return {"message": message}
+
+        clients = mock.Mock(usernames=channel.members, ask=act, tell=act)
+        clients.call = lambda name, method, path, body=None: act(name, f"{method} {path}")
+        for author in ("ben", "priya"):
+            settle()
+            page.execute_script("sent = []")
+            simulated.clear()
+            messages = [Message(author, "Lunch?", []), Message("ben", "At noon", [], reactions={"👍": ["ben"]})]
+            Traffic(workspace, clients, 100, [channel])._converse(channel, list(people), messages, Random(0))
+            real = [each for each in page.execute_script("return sent") if each not in ("ping", "presence.watch")]
+            assert real == simulated and len(real) == 1
 
 
 def test_what_others_do_makes_a_page_send_nothing():

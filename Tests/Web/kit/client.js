@@ -35,6 +35,12 @@ class Client extends Browser {
     return settle()
   }
 
+  /** The same, and then waits for the requests that a small channel's members spread over time. */
+  async receiveAndWait(...frames) {
+    await this.receive(...frames)
+    await this.advance(50)
+  }
+
   disconnect() {
     this.socket.onclose({ code: 1006 })
     return settle()

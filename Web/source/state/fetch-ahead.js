@@ -25,6 +25,7 @@ const inboxLifetime = 86_400_000
 const threadsMax = 10
 const repliesMax = 50
 const peopleMax = 100
+const authorsSpreadFactor = 3 // A busy channel brings new authors all the time.
 const priority = "low"
 
 /**
@@ -112,6 +113,11 @@ function* missing() {
     if (!isReadable(channel) || channel.pages.excerpts.threads.has(id)) continue
     yield { key: id, spread: spreadOf(channel), run: () => fetchThread(channel, id) }
   }
+  const authors = people.expected.slice(0, peopleMax)
+  if (authors.length) {
+    const spread = authorsSpreadFactor * Math.max(...authors.map(([, each]) => each))
+    yield { key: `authors ${authors[0][0]}`, spread, run: () => fetchAuthors(authors.map(([id]) => id)) }
+  }
   if (!hasCheckedPeople && people.unconfirmed.length) yield { key: "people", spread: 0, run: checkPeople }
 }
 
@@ -142,6 +148,12 @@ async function fetchInbox() {
     [...items].flatMap((item) => [item.actor_id, ...peopleIn(item.message)]).filter(Boolean),
   )
   return !inboxCopy.lacksTexts
+}
+
+/** @param {string[]} ids */
+async function fetchAuthors(ids) {
+  await people.know(ids)
+  return !people.expected.some(([id]) => id === ids[0])
 }
 
 /** No frame tells of a person who was erased while the device was away. Each visit checks some of those it has not met. */

@@ -71,6 +71,12 @@ export const inboxCopy = {
     changed(this)
   },
 
+  /** @param {Set<string>} ids */
+  markRead(ids) {
+    this.entries = this.entries.map((entry) => (ids.has(entry.id) ? { ...entry, read: true } : entry))
+    changed(this)
+  },
+
   /** @param {string} channelId */
   leave(channelId) {
     this.entries = this.entries.filter(({ channel_id }) => channel_id !== channelId)

@@ -1,17 +1,18 @@
-// How many notifications are unread. A new entry is counted from its frame. Only the server knows which entries a read marker
-// settles, so an event that may settle one leads to a new count.
+// How many notifications are unread. Frames add entries, and markers and deletions take them away. Where a frame leaves a
+// doubt, the server counts again.
 // Badges count only the newest entries. The API still counts a mention that was read in the Inbox, or edited away.
 
 import { changed } from "./changes.js"
 import { channels, counts, keywordHits, seenMentions } from "./channel.js"
-import { mentionsMe, seqOf } from "./events.js"
+import { mentionsMe } from "./events.js"
 import { missed } from "./missed.js"
 import { inboxCopy } from "./inbox-copy.js"
 import { notifySettings } from "./notify-settings.js"
-import { Paced, spreadOf } from "./paced.js"
+import { Paced, shortSpreadOf } from "./paced.js"
 import { me, presence } from "./people.js"
 import { recentMessages } from "./recent-messages.js"
 import { get, lasting, put } from "./rest.js"
+import { followsMessage, isReadByDeleting, isReadInChannel, isReadInThread } from "./settling.js"
 import { connection } from "./socket.js"
 import { threads } from "./threads.js"
 import { keepOverReload } from "./unsent-markers.js"
@@ -19,10 +20,12 @@ import { keepOverReload } from "./unsent-markers.js"
 const pause = 300
 const quietPause = 3_000
 const spreadMax = 10_000
+const longPause = 20_000
 const entriesMax = 1_000 // Beyond them, the server may drop old entries.
 const pageLength = 100
 const keywordPagesMax = 10
 const rowPagesMax = 3
+const incompleteRetries = 4
 const idsMax = 100
 const listeners = new Set()
 const gapListeners = new Set()
@@ -34,7 +37,12 @@ let listedIds = new Set() // Those that the last count found. Their frames may s
 let callEntries = [] // The unread mentions, keywords and direct messages.
 let isCurrent = false
 let unreadRows = new Set() // their `rowKey`s
-let unreadEntries = null // All of them, or null while they are unknown or more than a page.
+let rowsCounted = 0
+let unreadEntries = null // The newest of them, or null while they are unknown.
+let unlistedIn = null // The ids of the channels and threads that may have older ones, or null if there are none.
+let incompleteCounts = 0 // in a row
+const markers = new Map() // channel or thread id → its marker in the last frame of this connection
+const settledIds = new Set() // The entries that frames have made read since the last count.
 let calls = new Map() // channel or thread id → the seqs of its unread mentions, keywords and direct messages
 const outdated = new Map() // channel id → the last count that may lack one of its keywords
 const readEarly = new Set() // IDs of entries that are shown as read before the server is told
@@ -52,6 +60,15 @@ export const inbox = {
   revision: 0,
   /** Rises whenever entries may have become read. */
   timesSettled: 0,
+  /** Rises whenever the list may have changed in a way that `storedPage` and `isRead` do not show. */
+  timesOutdated: 0,
+
+  /** Undefined unless the entry is known. */
+  isRead: (id) => settledIds.has(id) || (unreadEntries?.some((entry) => entry.id === id) ? false : undefined),
+
+  /** Replies included, because the channel's marker settles them for somebody who does not follow their thread. */
+  hasCallsAfterMarker: ({ id, read_seq }) =>
+    !isCurrent || callEntries.some(({ channel_id, message }) => channel_id === id && message.seq > read_seq),
 
   /** Whether an unread entry is a mention, a keyword or a direct message. */
   hasCalls: false,
@@ -64,7 +81,7 @@ export const inbox = {
   missedCall: (id) => unreadEntries?.find(({ type, message_id }) => type === "call" && message_id === id),
 
   /** Each ring has an unread entry, so nobody rings while this is false. */
-  mayRing: () => unreadEntries?.some(({ type }) => type === "call") ?? true,
+  mayRing: () => !unreadEntries || Boolean(unlistedIn) || unreadEntries.some(({ type }) => type === "call"),
 
   /** False while `callsIn` may lack a keyword of this channel. */
   knows: (channelId) => isCurrent && !outdated.has(channelId),
@@ -78,6 +95,7 @@ export const inbox = {
       isCurrent = false
       recounts.restart()
       recentMessages.forget()
+      markers.clear()
     }
     hasGap ||= isAfterGap
     try {
@@ -147,25 +165,22 @@ export const inbox = {
       case "notification.read":
         return this.recount()
       case "message.deleted":
-        inboxCopy.noteDeleted(frame.message.id)
-        return follow(frame, ({ message_id, message }) => [message_id, message?.thread_id].includes(frame.message.id))
-      case "message.edited": {
-        const { thread_id, channel_id, seq } = frame.message
-        return this.callsIn(thread_id ?? channel_id).includes(seq) && recountWithOthers(frame)
-      }
+        return hearDeletion(frame)
+      case "message.edited":
+        return hearEdit(frame)
       case "channel.left":
-        return follow(frame, ({ channel_id }) => channel_id === frame.channel_id)
+        return hearLeaving(frame)
       case "read.updated":
-        return (mayMoveBack(frame) || mayHave((entry) => mayBeReadBy(frame, entry))) && this.recount()
+        return hearChannelMarker(frame)
       case "thread.read":
-        // With `unread` above 0 the marker may have moved back.
-        return (this.unread > 0 || frame.unread > 0) && this.recount()
+        return hearThreadMarker(frame)
       case "message.created":
         if (!isQuiet(frame.message.created_at) || frame.message.user_id === me.id) return
         // A replayed message may be from after the pause.
         if (isPaused() && frame.seq > channels.get(frame.channel_id)?.countedTo) {
           missed.notePause(frame.message.created_at)
         }
+        if (!mayNotify(frame.message)) return
         outdated.set(frame.message.channel_id, turn)
         return recountWithOthers(frame, quietPause)
     }
@@ -174,13 +189,20 @@ export const inbox = {
 
 async function takeCount(asked, given) {
   const isWanted = () => asked === turn
+  const unreadBefore = unreadPlaces()
   const { answer, rows, all } = given ? withRows(asShown(given, { unread: true })) : await newestUnread(isWanted)
   if (!isWanted()) return
   if (given) inboxCopy.take(answer, { unread: true })
   unreadRows = rows
+  rowsCounted = rows.size
   listedIds = new Set(all.map(({ id }) => id))
-  // Entries of a stopped shard count as unread until a later count.
-  if (!answer.next_cursor && !answer.unavailable_channel_ids?.length) unreadEntries = [...answer.items]
+  // Entries of a shard that is stopped or overloaded count as unread until a later count.
+  incompleteCounts = answer.unavailable_channel_ids?.length ? incompleteCounts + 1 : 0
+  if (!incompleteCounts) unreadEntries = [...all]
+  else if (incompleteCounts <= incompleteRetries) recounts.request(quietPause * incompleteCounts ** 2, spreadMax)
+  unlistedIn = all.length < answer.unread ? new Set([...unreadBefore, ...unreadPlaces()]) : null
+  settledIds.clear()
+  inbox.timesOutdated += 1
   inbox.timesSettled += 1
   show(answer.unread, rows.size)
   // The response may be older than these frames.
@@ -194,7 +216,7 @@ async function takeCount(asked, given) {
   if (!isWanted()) return
   isCurrent = true
   for (const [id, last] of outdated) if (last < asked) outdated.delete(id)
-  showCalls([...arrived, ...entries])
+  showCalls([...arrived, ...entries].filter(({ id }) => !settledIds.has(id)))
   await findSeenMentions(callEntries)
 }
 
@@ -227,12 +249,80 @@ function asShown(given, query) {
   return { ...page, items, unread: Math.max(page.unread - (isWhole ? all.length - items.length : readEarly.size), 0) }
 }
 
-/** Whether an unread entry passes the test, or may do so. */
-const mayHave = (test) => inbox.unread > 0 && (unreadEntries?.some(test) ?? true)
+const unreadPlaces = () => [...threads.unread, ...[...channels.keys()].filter((id) => channels.get(id).unread > 0)]
 
-/** An open Inbox and system notifications must drop a text that is gone, without waiting for the count. */
-function follow(frame, isConcerned) {
-  if (mayHave(isConcerned)) {
+/**
+ * Takes out the entries that a rule of `settling.js` finds read. `places` are the channels and threads that it concerns.
+ * Returns false if the server must count.
+ */
+function settle(rule, ...places) {
+  if (!unreadEntries) return false
+  const read = unreadEntries.filter(rule)
+  const isSure = !arrived && !unreadEntries.some((entry) => rule(entry) === null)
+  if (read.length) {
+    noteSettled(read)
+    const isLeft = ({ id }) => !settledIds.has(id)
+    unreadEntries = unreadEntries.filter(isLeft)
+    unreadRows = new Set(unreadEntries.map(rowKey))
+    showCalls(callEntries.filter(isLeft))
+    show(inbox.unread - read.length, unlistedIn ? Math.max(unreadRows.size, rowsCounted) : unreadRows.size)
+  }
+  const mayLack = () => places.some((id) => unlistedIn.has(id)) || callEntries.some((entry) => rule(entry) !== false)
+  return isSure && !(unlistedIn && mayLack())
+}
+
+function noteSettled(entries) {
+  for (const { id } of entries) settledIds.add(id)
+  for (const id of settledIds) if (settledIds.size > 2 * entriesMax) settledIds.delete(id)
+  inboxCopy.markRead(settledIds)
+  inbox.timesSettled += 1
+  changed(inbox)
+}
+
+/** Returns the marker before. */
+function noteMarker(id, seq) {
+  const before = markers.get(id)
+  markers.delete(id)
+  if (markers.set(id, seq).size > entriesMax) markers.delete(markers.keys().next().value)
+  return before
+}
+
+function hearChannelMarker(frame) {
+  const { channel_id, read_seq } = frame
+  const before = noteMarker(channel_id, read_seq)
+  const isSure = settle((entry) => isReadInChannel(entry, channel_id, read_seq, before), channel_id)
+  if (!isSure || read_seq < before || mayMoveBack(frame)) inbox.recount()
+}
+
+function hearThreadMarker({ message_id: id, seq, unread }) {
+  noteMarker(id, seq)
+  const isSure = settle((entry) => isReadInThread(entry, id, seq), id)
+  // More unread replies than entries may mean that the marker has moved back.
+  if (!isSure || unread > unreadEntries.filter((entry) => isReadInThread(entry, id, Infinity)).length) inbox.recount()
+}
+
+/** An open Inbox and system notifications must drop a text that is gone, without waiting for a count. */
+function hearDeletion(frame) {
+  const { id, channel_id, thread_id } = frame.message
+  inboxCopy.noteDeleted(id)
+  const isSure = settle((entry) => isReadByDeleting(entry, id), id, thread_id ?? channel_id)
+  if (!isSure) inbox.timesSettled += 1
+  if (!isSure || seenMentions.get(channel_id)?.includes(frame.message.seq)) recountWithOthers(frame)
+  changed(inbox)
+}
+
+function hearEdit(frame) {
+  const { message } = frame
+  const entry = callEntries.find(({ message_id }) => message_id === message.id)
+  if (!entry) return
+  if (isEditedAway({ ...entry, message })) recountWithOthers(frame)
+  else changed(inbox)
+}
+
+function hearLeaving(frame) {
+  markers.delete(frame.channel_id)
+  inbox.timesOutdated += 1
+  if (unlistedIn || (unreadEntries?.some(({ channel_id }) => channel_id === frame.channel_id) ?? true)) {
     inbox.timesSettled += 1
     recountWithOthers(frame)
   }
@@ -241,16 +331,13 @@ function follow(frame, isConcerned) {
 
 /** For an event that all members of its channel may have got. */
 const recountWithOthers = ({ channel_id }, delay = pause) =>
-  recounts.request(delay, Math.min(spreadOf(channels.get(channel_id)), spreadMax))
+  recounts.request(delay, shortSpreadOf(channels.get(channel_id)))
 
 /** The channel still has the counts from before the frame. */
 function mayMoveBack({ channel_id, read_seq, unread }) {
   const channel = channels.get(channel_id)
   return unread > 0 && (!channel || read_seq < channel.read_seq || unread > channel.unread)
 }
-
-const mayBeReadBy = ({ channel_id, read_seq }, entry) =>
-  entry.channel_id === channel_id && entry.message_id && seqOf(entry.message_id) <= read_seq
 
 /** A deletion may overtake the frame. */
 const messageOf = ({ notification, message }) =>
@@ -264,24 +351,27 @@ function add(notification) {
 }
 
 /** An entry comes from another shard than its message, so it may arrive after the marker that settles it. */
-function mayBeSettled(entry) {
-  const { type, channel_id, message_id, message } = entry
-  if (!message_id) return false
-  if (!message || isEditedAway(entry)) return true
+function isSettled(entry) {
+  const { channel_id, message_id, message } = entry
+  if (!followsMessage(entry)) return false
+  if (inboxCopy.isDeleted(message_id)) return true
+  if (!message || isEditedAway(entry)) return null
   const channel = channels.get(channel_id)
-  const isPassed = message.seq <= channel?.read_seq
-  if (!message.thread_id) return isPassed
+  const inChannel = isReadInChannel(entry, channel_id, channel?.read_seq)
+  if (inChannel || !message.thread_id) return inChannel
+  if (isReadInThread(entry, message.thread_id, markers.get(message.thread_id))) return true
   // A marker from before this connection is not known.
-  if (!(message.seq > channel?.countedTo) || message.seq <= threads.markerOf(message.thread_id)) return true
-  // If the user does not follow the thread, the channel's marker also settles its replies.
-  return isPassed && (message.also_in_channel || type !== "thread")
+  return message.seq > channel?.countedTo ? inChannel : null
 }
 
 function countIn(notification) {
   const { id, channel_id, message } = notification
-  if (listedIds.has(id) || unreadEntries?.some((entry) => entry.id === id)) return
-  if (unreadEntries?.push(notification) > pageLength) unreadEntries = null
-  if (mayBeSettled(notification) || inbox.unread >= entriesMax) recountWithOthers(notification)
+  if (listedIds.has(id) || inbox.isRead(id) !== undefined) return
+  const isRead = isSettled(notification)
+  if (isRead) return noteSettled([notification])
+  unreadEntries?.push(notification)
+  if (isRead === null || (notification.message_id && !message)) recountWithOthers(notification)
+  if (inbox.unread >= entriesMax) recounts.request(longPause, 2 * longPause)
   if (notification.type === "keyword" && !message) outdated.set(channel_id, turn)
   if (isCall(notification)) showCalls([notification, ...callEntries])
   if (["mention", "direct"].includes(notification.type)) inbox.hasCalls = true
@@ -401,3 +491,9 @@ const isPaused = () => presence.status.get(me.id) === "dnd"
 
 /** In quiet times the server adds entries without an event. */
 const isQuiet = (time) => isPaused() || notifySettings.mayBeQuietAt(time)
+
+function mayNotify(message) {
+  const [channel, settings] = [channels.get(message.channel_id), notifySettings.current]
+  if (!channel || !settings || channel.isDirect || message.thread_id || settings.keywords?.length) return true
+  return mentionsMe(message) || (notifySettings.levelOf(channel) ?? settings.level) === "all"
+}

@@ -4,11 +4,18 @@
 export const idleFactor = 3 // After a request, the link rests three times as long as it took.
 const spreadPerMember = 20 // All members get the same event. Together they then make 50 requests a second.
 const spreadMax = 600_000
+const badgeSpreadMax = 10_000
 const retryMin = 2_000
 const restMax = 30_000
 
 /** @param {{ member_count: number }} [channel] */
 export const spreadOf = (channel) => Math.min((channel?.member_count ?? 0) * spreadPerMember, spreadMax)
+
+/**
+ * For what the user may be looking at.
+ * @param {{ member_count: number }} [channel]
+ */
+export const shortSpreadOf = (channel) => Math.min(spreadOf(channel), badgeSpreadMax)
 
 /** Work that runs once for a burst of requests, one run at a time, and again after a failure that may pass. */
 export class Paced {
@@ -78,5 +85,49 @@ export class Paced {
     this.#running = null
     this.#restUntil = this.#failures = 0
     this.#schedule()
+  }
+}
+
+/**
+ * The same for work on many things, such as channels. Each is worked on once for a burst, one after the other.
+ * @template Key
+ */
+export class PacedSet {
+  /** @type {Set<Key>} */
+  #keys = new Set()
+  /** @type {Key | null} */
+  #current = null
+
+  /**
+   * @param {(key: Key) => Promise<unknown>} work
+   * @param {() => boolean} mayRetry
+   */
+  constructor(work, mayRetry) {
+    this.paced = new Paced(async () => {
+      let failure = null
+      for (const key of [...this.#keys]) {
+        this.#keys.delete(this.#current = key)
+        await work(key).catch((error) => {
+          if (error.passes) this.#keys.add(key)
+          if (error.passes || !error.code) failure = error
+        })
+      }
+      this.#current = null
+      if (failure) throw failure
+    }, mayRetry)
+  }
+
+  /** @param {Key} key */
+  add(key, spread = 0) {
+    this.#keys.add(key)
+    this.paced.request(1, spread)
+  }
+
+  /**
+   * Whether its work is waiting or running.
+   * @param {Key} key
+   */
+  has(key) {
+    return this.#keys.has(key) || this.#current === key
   }
 }

@@ -5,8 +5,10 @@ import { held } from "./attention.js"
 import { changed } from "./changes.js"
 import { channels, unavailable } from "./channel.js"
 import { outbox } from "./outbox.js"
+import { PacedSet, shortSpreadOf } from "./paced.js"
 import { me } from "./people.js"
 import { get, put, remove } from "./rest.js"
+import { connection } from "./socket.js"
 import { keepOverReload } from "./unsent-markers.js"
 
 const rememberedMax = 500
@@ -62,7 +64,7 @@ export const threads = {
       // A first reply follows the thread, unless the user has left it before.
       if (message.user_id === me.id && following.get(message.thread_id) === false) ask(message.thread_id)
     } else if (type === "message.deleted" && this.unread.has(message.thread_id)) {
-      ask(message.thread_id)
+      askWithOthers(message.thread_id)
     }
   },
 
@@ -235,13 +237,20 @@ function add(id, replyId, reason) {
   if (reason === "thread") threads.noteFollowing(id, true)
   if (threads.unread.has(id)) threads.count(id, newCounts.has(id) ? newCounts.get(id) + 1 : null)
   else if (reason === "thread") threads.count(id, 1)
-  else ask(id)
+  else askWithOthers(id)
 }
 
-async function ask(id) {
-  // If no node answers, the thread keeps its state until the next `ready`.
-  const state = await get(`/v1/threads/${id}`, { limit: 1 }).catch(({ passes }) => (passes ? null : { unread: 0 }))
-  if (!state) return
+const doubted = new PacedSet(readState, () => connection.state === "live")
+
+/** For an event that all followers, or all members of the channel, may have got. */
+const askWithOthers = (id) => doubted.add(id, shortSpreadOf(channels.get(id.split(".")[0])))
+
+/** If no node answers, the thread keeps its state until the next `ready`. */
+const ask = (id) => readState(id).catch(() => {})
+
+async function readState(id) {
+  const state = await get(`/v1/threads/${id}`, { limit: 1 })
+    .catch((problem) => (problem.passes ? Promise.reject(problem) : { unread: 0 }))
   if (!unconfirmed.has(id)) threads.count(id, state.unread) // Otherwise the marker's response has a newer count.
   threads.noteFollowing(id, Boolean(state.following))
 }

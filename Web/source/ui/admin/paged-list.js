@@ -2,6 +2,7 @@
 
 import { watch } from "../../state/changes.js"
 import { unavailable } from "../../state/channel.js"
+import { Paced } from "../../state/paced.js"
 import { people } from "../../state/people.js"
 import { get } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
@@ -19,6 +20,7 @@ export function notLoaded(again, text = phrases.notLoaded) {
 
 const pageSize = 50
 const refreshPause = 1_000
+const gapPause = 10_000
 
 /** A filter, on the server or here, can leave pages empty. One step reads at most this many pages to fill the list. */
 const pagesMax = 40
@@ -49,7 +51,6 @@ export function pagedList(
   let turn = 0
   let reading = 0
   let pagesShown = 1
-  let refreshTimer = null
 
   async function read(from = null, wanted = 1, isSilent = false) {
     const asked = (turn += 1)
@@ -79,6 +80,7 @@ export function pagedList(
     onread?.(items)
     more.hidden = !cursor
     gaps.hidden = !hasGaps
+    if (hasGaps) refreshes.request(gapPause, gapPause) // No frame says that an overload has ended.
     rows.unshift(...(from ? list.children : rowsOf(before?.() ?? [])))
     if (!rows.length && !cursor && !hasGaps) {
       rows.push(element("li.empty", {}, typeof empty === "function" ? empty() : empty))
@@ -107,14 +109,10 @@ export function pagedList(
     })
   }
 
-  made.refresh = () => {
-    refreshTimer ??= setTimeout(() => {
-      refreshTimer = null
-      if (!made.isConnected) return
-      if (reading) made.refresh()
-      else read(null, 1, true)
-    }, refreshPause)
-  }
+  const refreshes = new Paced(async () => {
+    if (made.isConnected) await (reading ? made.refresh() : read(null, 1, true))
+  }, () => false)
+  made.refresh = () => refreshes.request(refreshPause)
 
   function showFailure() {
     more.hidden = true

@@ -266,7 +266,7 @@ export class MessageList {
         const before = this.#noteIfPartial(sheet) ? undefined : this.#lastBefore(sheet.page)
         const changes = this.#changesIn(sheet.page, before, messages)
         this.#drawSheet(sheet, messages, { before, firstNew, editing: this.editing, notes, ownNotes, changes })
-      } else this.#show(sheet.page) // The page was forgotten, or could not be read.
+      } else if (!this.#awaitsRetry(sheet.page)) this.#show(sheet.page) // It was forgotten, or could not be read.
     }
     this.#markOpenThread()
     if (connection.state !== "live") this.#seqAtOutage ??= this.channel.seq
@@ -319,7 +319,7 @@ export class MessageList {
   #readOut() {
     const last = this.#lastBefore(this.sheets.length)
     if (last?.seq > this.heard && last.user_id !== me.id) {
-      people.know(peopleIn(last)).then(() => readOut(`${plainName(people.authorOf(last))}: ${plainText(last)}`))
+      people.knowSoon(peopleIn(last)).then(() => readOut(`${plainName(people.authorOf(last))}: ${plainText(last)}`))
     }
     this.heard = this.channel.seq
   }
@@ -404,6 +404,11 @@ export class MessageList {
     this.#failed.add(page)
     this.#lookSoon()
     this.#retrySoon()
+  }
+
+  /** Each event draws the list, and must not repeat a request that a busy node has just refused. */
+  #awaitsRetry(page) {
+    return this.#retryTimer && this.#failed.has(page) && connection.state === "live" && this.#seqAtOutage === null
   }
 
   #retrySoon() {

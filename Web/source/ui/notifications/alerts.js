@@ -3,6 +3,7 @@
 import { attention } from "../../state/attention.js"
 import { channels } from "../../state/channel.js"
 import { seqOf } from "../../state/events.js"
+import { inbox } from "../../state/inbox.js"
 import { missed, numberOf } from "../../state/missed.js"
 import { people, peopleIn } from "../../state/people.js"
 import { get } from "../../state/rest.js"
@@ -152,7 +153,8 @@ export const closeUnlessHeld = () => close(({ data }) => !data?.isHeld)
 /** Closes the notifications whose entries were read, on any device. */
 export async function closeRead() {
   const shown = await shownNotifications()
-  if (!shown.length) return
+  const isKnownRead = ({ tag }) => inbox.isRead(tag.replace("roost-", ""))
+  if (shown.every((each) => isKnownRead(each) !== undefined)) return await close(isKnownRead, shown)
   const { items, next_cursor } = await get("/v1/notifications", { unread: true, limit: unreadPage })
   const unread = new Set(items.map(({ id }) => numberOf(id)))
   const oldestKnown = next_cursor ? numberOf(items.at(-1).id) : 0

@@ -45,7 +45,6 @@ export function threadsPage() {
       fillIn(target)
     }
   })
-  let timer = null
 
   async function fillIn({ root, showReplies }) {
     if (!root) return // The row could not be drawn.
@@ -110,10 +109,7 @@ export function threadsPage() {
     filter.showCounts({ unread: threads.unread.size })
     if (known === state() || connection.state !== "live") return void (known = state())
     known = state()
-    timer ??= setTimeout(() => {
-      timer = null
-      if (list.element.isConnected) list.refresh()
-    }, refreshPause)
+    list.refreshSoon(refreshPause)
   })
   list.refresh().then(() => (known = state()))
   return listDetail({

@@ -2,6 +2,7 @@
 // A list that is read again whenever it may have changed. Rows whose data is the same keep their elements.
 
 import { contained } from "../../state/contained.js"
+import { Paced } from "../../state/paced.js"
 import { phrases } from "../../all-phrases.js"
 import { arrange, element } from "./element.js"
 import { emptyState } from "./empty-state.js"
@@ -11,6 +12,7 @@ import { lastItems } from "./last-items.js"
 
 /** How long each list was when it was last shown, so that Back finds the open row again. */
 const lengths = new Map()
+const gapPause = 10_000
 
 /**
  * `read` gives the first `length` items, and `stored` those on the device, if it has the list.
@@ -43,6 +45,9 @@ export function liveList({ kind, filter, step, isReturn, read, stored, row, esse
   let isStale = false
   let turn = 0
   let drawnTurn = 0
+  const refreshes = new Paced(async () => list.isConnected && await refresh(), () => false)
+  /** @param {number} pause */
+  const refreshSoon = (pause) => refreshes.request(pause, pause)
   const name = () => `${kind} ${filter()}`
 
   /** One read at a time, and one more after it if anything has changed meanwhile. */
@@ -77,6 +82,7 @@ export function liveList({ kind, filter, step, isReturn, read, stored, row, esse
     note.replaceChildren(...(rows.size || hasGaps ? [] : [empty()]))
     gaps.textContent = phrases.listIncomplete
     gaps.hidden = !hasGaps
+    if (hasGaps) refreshSoon(gapPause) // No frame says that an overload has ended.
     more.hidden = !hasMore
     lengths.set(kind, length)
     lastItems.keep(name(), items)
@@ -118,5 +124,5 @@ export function liveList({ kind, filter, step, isReturn, read, stored, row, esse
     return refresh()
   }
 
-  return { element: element("div.paged", {}, gaps, list, note, more), refresh, restart }
+  return { element: element("div.paged", {}, gaps, list, note, more), refresh, refreshSoon, restart }
 }
