@@ -330,6 +330,17 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="RoostShardSlow",alertstate="firing"})
         eval_time: 34m
         exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostOverloaded
+    interval: 1m
+    input_series:
+      - {series: 'roost_overloaded{job="roost",instance="n1"}', values: 0x9 1 0x18 1x60}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostOverloaded",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="RoostOverloaded",alertstate="firing"})
+        eval_time: 36m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
   - name: RoostMemoryLow
     interval: 1m
     input_series:

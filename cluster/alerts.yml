@@ -207,6 +207,13 @@ groups:
         annotations:
           summary: "A shard's file on {{ $labels.instance }} is slow"
           runbook_url: RUNBOOK.md#a-shards-file-is-slow
+      - alert: RoostOverloaded
+        expr: avg_over_time(roost_overloaded[5m]) > 0.5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has more work than it can do"
+          runbook_url: RUNBOOK.md#everything-is-slow
       - alert: RoostMemoryLow
         expr: process_resident_memory_bytes / roost_memory_limit_bytes > 0.9
         for: 5m

@@ -203,7 +203,9 @@ def fill(node):
     flags = [done(ben.post(f"/v1/messages/{message}/flag", {"reason": "spam"}))["id"] for message in said[6:8]]
     done(ada.post(f"/v1/admin/flags/{flags[0]}/resolve", {"action": "dismissed", "note": "it is not"}))
 
-    done(ben.put(f"/v1/channels/{room}/read", {"seq": 20}))
+    # A count stores the entries that it finds read, if they are ten.
+    done(ben.put(f"/v1/channels/{room}/read", {"seq": 35}))
+    done(ben.get("/v1/notifications"))
     done(ben.put(f"/v1/threads/{said[0]}/follow"))
     done(ben.put(f"/v1/users/me/drafts/{room}", {"text": "half a thou"}))
     done(ben.put(f"/v1/users/me/drafts/{pair}?changed_at=2026-01-01T10:00:00Z", {"text": "written offline"}))

@@ -1,0 +1,52 @@
+"""A node with more reads than it can serve refuses some, says why, and loses nothing."""
+
+from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
+
+import pytest
+from roostkit import cleartext
+from roostkit.flood import Flood, keep_to_one_core
+from roostkit.load import until
+from roostkit.metrics import metric
+from roostkit.nodes import Cluster, free_ports
+from roostkit.operating import ctl
+from roostkit.rest import register
+from roostkit.rights import ok
+
+pytestmark = [pytest.mark.heavy, pytest.mark.long]
+
+
+def test_an_overload_is_reported_with_its_cause_and_ends_by_itself():
+    monitoring = f"127.0.0.1:{free_ports(1)[0]}"
+    options = ["--registration", "open", "--rate-limits", "off", "--metrics-listen", monitoring]
+    with Cluster(1, options) as cluster, ThreadPoolExecutor() as threads:
+        node, probe = cluster.nodes[0], SimpleNamespace(http=f"http://{monitoring}")
+        keep_to_one_core(node)
+        ada, ben = register(node, "ada"), register(node, "ben")
+        room, aside = ben.channel()["id"], ada.channel()["id"]
+        for number in range(200):
+            ben.say(room, f"A secret with the number {number}")
+        flood, said = Flood(node, f"/v1/messages?channel_id={room}&limit=200", [ben.token]), []
+
+        def warnings():
+            ok(cleartext.get(f"{probe.http}/ready"))
+            said.append(ada.say(aside, "Still here")["id"])
+            return ok(ada.get("/v1/cluster"))["warnings"]
+
+        flooding = threads.submit(flood.offer, 5 * flood.capacity(80), 25)
+        [warning] = until(warnings, 25, "the warning")
+        check = ctl(cluster, ada, "status", "--check")
+        assert metric(probe, "roost_overloaded") == 1
+        flooding.result()
+
+        assert warning["code"] == "overloaded" and "seconds: GET /v1/messages (" in warning["message"]
+        assert check.returncode == 1 and "not healthy: a node is overloaded" in check.stderr
+        assert flood.outcomes["ok"] and flood.outcomes.most_common()[0][0] == "overloaded", flood.outcomes
+        until(lambda: not warnings(), 60, "the end of the warning")
+        assert [message["id"] for message in ada.history(aside)] == said
+        log, metrics = node.tail(500), cleartext.get(f"{probe.http}/metrics").text
+        [line] = [line for line in log.splitlines() if "The node is overloaded" in line]
+        assert ben.id in line and "The node is no longer overloaded" in log
+        assert metric(probe, 'roost_route_requests_total{route="GET /v1/messages"}') >= flood.outcomes.total()
+        assert metric(probe, "roost_shard_slowdowns_total") == 0
+        assert ben.id not in metrics and room not in metrics + line and "A secret" not in log
