@@ -140,7 +140,7 @@
  *   shards: Array<ClusterShard>,
  *   survives: "zone" | "node" | "nothing",
  *   versions: { active: number, supported: number | null },
- *   warnings: Array<{ code: "shards_unavailable" | "nodes_down" | "clock" | "disk" | "bucket" | "backup_differs" | "zone_missing" | "one_zone" | "two_zones" | "zone_unbalanced" | "zone_violations" | "too_few_shards" | "shard_too_large", message: string }>,
+ *   warnings: Array<{ code: "shards_unavailable" | "nodes_down" | "overloaded" | "clock" | "disk" | "bucket" | "backup_differs" | "zone_missing" | "one_zone" | "two_zones" | "zone_unbalanced" | "zone_violations" | "too_few_shards" | "shard_too_large", message: string }>,
  * }} ClusterStatus
  */
 

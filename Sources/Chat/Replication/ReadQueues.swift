@@ -51,15 +51,17 @@ extension ShardReplica {
     func readRows(_ request: HistoryRequest, for read: PendingRead) {
         let (host, projection, deadline) = (self.host, self.projection, read.deadline)
         if host.hasExpired(deadline) { return read.complete(.unavailable) }
-        if deadline != nil, self.areReadersBehind { return self.refuse(read) }
+        if let deadline, !self.canStartRead(before: deadline) { return self.refuse(read) }
         host.readProjection(
             of: self, { host.hasExpired(deadline) ? .unavailable : .answer(try projection.answer(request)) },
             read.complete)
     }
 
-    private var areReadersBehind: Bool {
-        self.host.readQueues.waiting.load(ordering: .relaxed) >= ReadQueues.readsMax
-            || self.host.readerPool.expectedWait(in: .file(self.shard)) > ReadQueues.waitMax
+    private func canStartRead(before deadline: NIODeadline) -> Bool {
+        // A read that has used up its time elsewhere, as in an election, is no sign of an overload.
+        let left = max(Duration.nanoseconds((deadline - self.host.loop.now).nanoseconds), .seconds(1))
+        return self.host.readQueues.waiting.load(ordering: .relaxed) < ReadQueues.readsMax
+            && self.host.readerPool.expectedWait(in: .file(self.shard)) <= min(left * 0.75, ReadQueues.waitMax)
     }
 
     private func refuse(_ read: PendingRead) {

@@ -16,8 +16,15 @@ extension ShardRouter: ChatService {
     package var presence: any PresenceSource { self.presences }
 
     package func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
+        try await self.ask(query, consistency: consistency, forClient: false)
+    }
+
+    /// - Parameter forClient: an overload fails the read at once. The node's own work, such as a delivery, waits for room.
+    package func ask(_ query: any Query, consistency: Consistency, forClient: Bool) async throws(ServiceError)
+        -> QueryAnswer
+    {
         let result: Result<QueryAnswer, ServiceError> = await withCheckedContinuation { continuation in
-            self.ask(query, consistency: consistency) { continuation.resume(returning: $0) }
+            self.ask(query, consistency: consistency, forClient: forClient) { continuation.resume(returning: $0) }
         }
         return try result.get()
     }
@@ -25,7 +32,7 @@ extension ShardRouter: ChatService {
     /// Any thread. `completion` runs once: on the loop, or on the thread that has the answer first, which is one that reads
     /// from the disk or one on which other nodes' answers come in.
     package func ask(
-        _ query: any Query, consistency: Consistency,
+        _ query: any Query, consistency: Consistency, forClient: Bool = false,
         completion: @escaping @Sendable (Result<QueryAnswer, ServiceError>) -> Void
     ) {
         if let search = query as? SearchMessages, search.shard == .directory {
@@ -37,25 +44,34 @@ extension ShardRouter: ChatService {
             }
         }
         self.onLoop {
-            if let read = self.pending(query, consistency, completion) { self.attempt(read) }
+            if let read = self.pending(query, consistency, forClient: forClient, completion) { self.attempt(read) }
         }
     }
 
     package func ask(all reads: [BatchedRead], consistency: Consistency) async -> [Result<QueryAnswer, ServiceError>] {
+        await self.ask(all: reads, consistency: consistency, forClient: false)
+    }
+
+    package func ask(all reads: [BatchedRead], consistency: Consistency, forClient: Bool) async -> [Result<
+        QueryAnswer, ServiceError
+    >] {
         await withCheckedContinuation { continuation in
             let results = Gathering<Result<QueryAnswer, ServiceError>>(count: reads.count) {
                 continuation.resume(returning: $0)
             }
-            self.onLoop { self.begin(reads, consistency, results) }
+            self.onLoop { self.begin(reads, consistency, forClient: forClient, results) }
         }
     }
 
     private func begin(
-        _ reads: [BatchedRead], _ consistency: Consistency, _ results: Gathering<Result<QueryAnswer, ServiceError>>
+        _ reads: [BatchedRead], _ consistency: Consistency, forClient: Bool,
+        _ results: Gathering<Result<QueryAnswer, ServiceError>>
     ) {
         var forwards: [NodeID: [Forward]] = [:]
         for (index, each) in reads.enumerated() {
-            let read = self.pending(each.query, consistency, isOptional: each.isOptional) { results.set($0, at: index) }
+            let read = self.pending(each.query, consistency, forClient: forClient, isOptional: each.isOptional) {
+                results.set($0, at: index)
+            }
             if let forward = read.flatMap(self.attemptHere) { forwards[forward.leader, default: []].append(forward) }
         }
         // Older nodes do not know batches.
@@ -74,10 +90,13 @@ extension ShardRouter: ChatService {
 
     /// How long one slow read holds up the others of its batch.
     private static let batchPatience = TimeAmount.seconds(1)
+    private static let roomPatience: TimeAmount = .seconds(20)
+    /// Before a read that an overloaded shard has refused is tried again.
+    private static let roomPause: TimeAmount = .milliseconds(200)
 
     /// Nil if the read is complete already.
     private func pending(
-        _ query: any Query, _ consistency: Consistency, isOptional: Bool = false,
+        _ query: any Query, _ consistency: Consistency, forClient: Bool, isOptional: Bool = false,
         _ completion: @escaping @Sendable (Result<QueryAnswer, ServiceError>) -> Void
     ) -> PendingQuery? {
         let shard = self.shardMap.shard(of: query.shardKey)
@@ -92,6 +111,7 @@ extension ShardRouter: ChatService {
         let timeout = isInVain ? self.settings.stoppedReadDeadline : usual
         return PendingQuery(
             shard: shard, query: query, consistency: consistency, deadline: self.loop.now + timeout,
+            waitsForRoomUntil: forClient || isOptional ? .distantPast : self.loop.now + Self.roomPatience,
             complete: completion)
     }
 
@@ -109,7 +129,8 @@ extension ShardRouter: ChatService {
         let shard: ShardID
         let query: any Query
         let consistency: Consistency
-        let deadline: NIODeadline
+        var deadline: NIODeadline
+        let waitsForRoomUntil: NIODeadline
         let complete: @Sendable (Result<QueryAnswer, ServiceError>) -> Void
         /// Before the next attempt.
         var pause = TimeAmount.milliseconds(10)
@@ -198,7 +219,7 @@ extension ShardRouter: ChatService {
 
     private func attempted(_ read: PendingQuery, _ reply: ReadReply) {
         if case .answer(let answer) = reply { return read.complete(.success(answer)) }
-        if case .overloaded = reply { return read.complete(.failure(.overloaded)) }
+        if case .overloaded = reply { return self.refused(read) }
         guard self.loop.now < read.deadline else { return read.complete(.failure(.unavailable(retryAfterSeconds: 1))) }
         if read.pause >= .milliseconds(100) { self.reach.doubt(read.shard) }
         var next = read
@@ -206,6 +227,15 @@ extension ShardRouter: ChatService {
         next.pause = min(read.pause * 2, .milliseconds(100))
         let attempt = next
         self.loop.scheduleTask(in: read.pause) { self.attempt(attempt) }
+    }
+
+    private func refused(_ read: PendingQuery) {
+        guard self.loop.now < read.waitsForRoomUntil else { return read.complete(.failure(.overloaded)) }
+        self.loop.scheduleTask(in: Self.roomPause) {
+            var next = read
+            next.deadline = self.loop.now + self.settings.readDeadline
+            self.attempt(next)
+        }
     }
 
     /// Any thread: another node's read, for a shard that has its leader (or at least a replica) here.
@@ -226,7 +256,12 @@ extension ShardRouter: ChatService {
         guard self.shardMap.contains(request.shard) else { return completion(.unavailable) }
         let deadline = self.loop.now + patience
         self.onLoop {
-            let reply: @Sendable (ReadOutcome) -> Void = { completion(ReadReply($0)) }
+            let mayBeOlder = self.activeVersion < .seventh
+            let reply: @Sendable (ReadOutcome) -> Void = { outcome in
+                guard mayBeOlder, case .overloaded = outcome else { return completion(ReadReply(outcome)) }
+                // An older node would fail a whole list for `overloaded`, and repeats an `unavailable` read at once.
+                self.loop.scheduleTask(in: Self.roomPause) { completion(.unavailable) }
+            }
             if let floor = request.floor {
                 return self.host.read(request.shard, request.query, notBefore: floor, ReadCompletion.anywhere(reply))
             }

@@ -369,6 +369,9 @@ static const unsigned char web_source_state_server_clock_js[] = {
 static const unsigned char web_source_state_session_js[] = {
 #embed "../../../Web/source/state/session.js"
 };
+static const unsigned char web_source_state_settling_js[] = {
+#embed "../../../Web/source/state/settling.js"
+};
 static const unsigned char web_source_state_shared_text_js[] = {
 #embed "../../../Web/source/state/shared-text.js"
 };
@@ -2071,6 +2074,7 @@ const struct page_file page_files[] = {
     {"source/state/seen.js", BYTES(web_source_state_seen_js)},
     {"source/state/server-clock.js", BYTES(web_source_state_server_clock_js)},
     {"source/state/session.js", BYTES(web_source_state_session_js)},
+    {"source/state/settling.js", BYTES(web_source_state_settling_js)},
     {"source/state/shared-text.js", BYTES(web_source_state_shared_text_js)},
     {"source/state/sharing.js", BYTES(web_source_state_sharing_js)},
     {"source/state/sign-out.js", BYTES(web_source_state_sign_out_js)},

@@ -42,12 +42,14 @@ import Testing
         try await cluster.finish()
     }
 
-    @Test func `a full queue refuses clients, and serves commands and feeds`() async throws {
+    @Test func `a full queue refuses clients, and serves commands, feeds and deliveries`() async throws {
         let (cluster, router) = try await self.node()
         let (host, shard, history) = (router.host, router.shard(of: self.channel), self.history)
         host.readQueues.waiting.add(ReadQueues.readsMax, ordering: .relaxed)
-        await #expect(throws: ServiceError.overloaded) { try await router.answer(history) }
-        let list = try await router.askAvailable([[self.channel]]) { reads, _ in reads.add(history) }
+        await #expect(throws: ServiceError.overloaded) {
+            try await router.ask(history, consistency: .linearizable, forClient: true)
+        }
+        let list = try await router.askAvailable([[self.channel]]) { reads, _ in reads.add(history, isOptional: true) }
         #expect(list.unavailable == [self.channel])
         #expect(host.readsRefused == 2)
 
@@ -58,6 +60,11 @@ import Testing
         }
         if case .answer = outcome {} else { Issue.record("The feed got \(outcome).") }
         #expect(router.readiness.condition.shardsSlow.isEmpty)
+
+        let delivery = Task { _ = try await router.answer(history) }
+        #expect(await cluster.eventually { host.readsRefused > 3 })
+        host.readQueues.waiting.subtract(ReadQueues.readsMax, ordering: .relaxed)
+        try await delivery.value
         try await cluster.finish()
     }
 

@@ -759,5 +759,10 @@ enum Golden {
         SearchFilters.excludedReactions ff00000402010162000000000000000000
         SearchFilters.reactions ff00000401010161000000000000000000
         SearchRequest.budget ff00000301ac02000000000000010001000000
+        Command.settleNotifications b298e1f736742c9ca5c573ec32c300e4e902d1a2d7e1c01fdf92d8dae81300
+        Inbox.settled ff0000060101080202050a0900
+        OpenNotifications.any 01ae9486bb9d09040110a295897b5af0270a269895ead811af8cb1d9d1b30e0008c3a9617861662020c233e8f097010000010103
+        Query.openNotifications 30327a495a0030f1c75bee2a54d45aafa8
+        ShardEffect.reopenInbox 2802020202020202020202020202020202
         """
 }

@@ -39,6 +39,7 @@ class Scene:
         self.room = joined(ben, ada)
         self.channel = f"/v1/channels/{self.room}"
         self.root = ada.say(self.room, "A thread that Ada follows")
+        self.aside = ben.say(self.room, "A thread that she does not follow")
         self.last = self.group = self.other = None
 
     @property
@@ -85,6 +86,9 @@ EVENTS = {
     "notification.created for a reply": Scene.reply,
     "read.updated": lambda s: read(s.ada, s.last),
     "thread.read": lambda s: s.ada.put(f"/v1/threads/{s.root['id']}/read", {"seq": s.last["seq"]}),
+    "notification.created for @channel in another thread": lambda s: s.ben.post(
+        f"/v1/threads/{s.aside['id']}/replies", {"text": "@channel Look"}
+    ),
     "member.joined": lambda s: s.kim.post(f"{s.channel}/join"),
     "member.updated": lambda s: s.ben.put(f"{s.channel}/members/{s.kim.id}", {"role": "owner"}),
     "member.left": lambda s: s.kim.post(f"{s.channel}/leave"),
@@ -139,6 +143,8 @@ ALWAYS = {
     "sidebar.updated": ["GET /v1/users/me/sidebar"],
     # The frame does not say up to which event its number of members counts.
     "channel.joined": ["GET /v1/channels/{id}", "ahead GET /v1/messages"],
+    # Only the server knows whether the user follows it, and so whether the channel's marker settles the entry.
+    "notification.created for @channel in another thread": ["GET /v1/threads/{id}"],
     # The device keeps unread threads and the Inbox for reading offline.
     "notification.created for a first reply": ["ahead GET /v1/threads/{id}"],
     "channel.reset": ["ahead GET /v1/messages", "ahead GET /v1/notifications"],
@@ -148,6 +154,7 @@ WHILE_OPEN = {
     "message.created": ["read"],
     "notification.created for a mention": ["read"],
     "notification.created for @channel": ["read"],
+    "notification.created for @channel in another thread": ["read", *COUNT],
     # The name is on the screen.
     "typing of a stranger": ["GET /v1/users"],
     # The line that says what has changed needs the earlier values.

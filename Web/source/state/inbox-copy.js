@@ -34,13 +34,15 @@ export const inboxCopy = {
    * Takes a response of `GET /v1/notifications`.
    * @param {{ items: Item[], next_cursor?: string | null }} page
    * @param {{ unread?: boolean, type?: string, cursor?: string }} query
+   * @param {Entry[]} [before] the entries when it was requested. The response may lack those that have come since.
    */
-  take({ items, next_cursor }, { unread, type, cursor }) {
+  take({ items, next_cursor }, { unread, type, cursor }, before) {
     if (type || cursor) return
     if (!unread) this.readAt = Date.now()
     /** @param {Entry} entry */
     const isSettled = ({ at }) => !next_cursor || at > (items.at(-1)?.at ?? "")
-    this.add(items, unread ? this.entries.map((entry) => (isSettled(entry) ? { ...entry, read: true } : entry)) : [])
+    const marked = this.entries.map((entry) => (isSettled(entry) ? { ...entry, read: true } : entry))
+    this.add(items, unread ? marked : this.entries.filter(({ id }) => before && !before.some((old) => old.id === id)))
   },
 
   /**

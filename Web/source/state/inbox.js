@@ -25,7 +25,6 @@ const entriesMax = 1_000 // Beyond them, the server may drop old entries.
 const pageLength = 100
 const keywordPagesMax = 10
 const rowPagesMax = 3
-const incompleteRetries = 4
 const idsMax = 100
 const listeners = new Set()
 const gapListeners = new Set()
@@ -111,8 +110,9 @@ export const inbox = {
 
   /** A page of `GET /v1/notifications`. */
   async page(query, options) {
+    const before = inboxCopy.entries
     const page = asShown(await get("/v1/notifications", query, options), query)
-    inboxCopy.take(page, query)
+    inboxCopy.take(page, query, before)
     return page
   },
 
@@ -175,6 +175,7 @@ export const inbox = {
       case "thread.read":
         return hearThreadMarker(frame)
       case "message.created":
+        if (mayBeginFollow(frame.message)) recountWithOthers(frame)
         if (!isQuiet(frame.message.created_at) || frame.message.user_id === me.id) return
         // A replayed message may be from after the pause.
         if (isPaused() && frame.seq > channels.get(frame.channel_id)?.countedTo) {
@@ -199,7 +200,7 @@ async function takeCount(asked, given) {
   // Entries of a shard that is stopped or overloaded count as unread until a later count.
   incompleteCounts = answer.unavailable_channel_ids?.length ? incompleteCounts + 1 : 0
   if (!incompleteCounts) unreadEntries = [...all]
-  else if (incompleteCounts <= incompleteRetries) recounts.request(quietPause * incompleteCounts ** 2, spreadMax)
+  else recounts.request(quietPause * incompleteCounts ** 2, spreadMax)
   unlistedIn = all.length < answer.unread ? new Set([...unreadBefore, ...unreadPlaces()]) : null
   settledIds.clear()
   inbox.timesOutdated += 1
@@ -291,7 +292,8 @@ function hearChannelMarker(frame) {
   const { channel_id, read_seq } = frame
   const before = noteMarker(channel_id, read_seq)
   const isSure = settle((entry) => isReadInChannel(entry, channel_id, read_seq, before), channel_id)
-  if (!isSure || read_seq < before || mayMoveBack(frame)) inbox.recount()
+  if (read_seq < before || mayMoveBack(frame)) inbox.recount()
+  else if (!isSure) recountWithOthers(frame)
 }
 
 function hearThreadMarker({ message_id: id, seq, unread }) {
@@ -318,6 +320,11 @@ function hearEdit(frame) {
   if (isEditedAway({ ...entry, message })) recountWithOthers(frame)
   else changed(inbox)
 }
+
+/** Replying or being named follows a thread. That settles its earlier entries, and no frame says so. */
+const mayBeginFollow = (message) =>
+  message.thread_id && (message.user_id === me.id || mentionsMe(message)) && !threads.follows(message.thread_id) &&
+  inbox.callsIn(message.thread_id).some((seq) => seq < message.seq)
 
 function hearLeaving(frame) {
   markers.delete(frame.channel_id)

@@ -67,6 +67,12 @@ async function read(channel, entry) {
 }
 
 /**
+ * Before the event that is being applied, in a channel that has been shown.
+ * @type {(channel: Channel, message: { id: string }) => boolean}
+ */
+export const wasPinned = (channel, { id }) => Boolean(entries.get(channel)?.overview.pins.has(id))
+
+/**
  * @param {Channel} channel
  * @param {number} [delay]
  */

@@ -4,8 +4,9 @@
 import { held } from "./attention.js"
 import { changed } from "./changes.js"
 import { channels, unavailable } from "./channel.js"
+import { inbox } from "./inbox.js"
 import { outbox } from "./outbox.js"
-import { PacedSet, shortSpreadOf } from "./paced.js"
+import { Paced, PacedSet, shortSpreadOf } from "./paced.js"
 import { me } from "./people.js"
 import { get, put, remove } from "./rest.js"
 import { connection } from "./socket.js"
@@ -15,6 +16,7 @@ const rememberedMax = 500
 const echoWait = 5_000
 const unreadPagesMax = 20
 const pause = 500
+const retryPause = 5_000
 const requestsPerPause = 10 // Below a node's rate limit, also when all threads are marked at once.
 
 // A reply's event and its notification come from different shards: either may be heard first.
@@ -205,6 +207,7 @@ outbox.define("follow", {
     if (!isOn) threads.count(message_id, 0)
     threads.noteFollowing(message_id, isOn)
     threads.followChanges += 1
+    if (isOn && inbox.unread > 0) inbox.recount() // The earlier replies now count as read.
     changed(threads)
   },
   late: () => changed(threads),
@@ -214,6 +217,11 @@ outbox.define("follow", {
 
 const hasLeft = (channelId) => !channels.has(channelId) && !unavailable.has(channelId)
 
+const resends = new Paced(() => {
+  for (const [id, seq] of unconfirmed) threads.read(id, seq)
+  return Promise.resolve()
+}, () => false)
+
 function sayRead() {
   for (const id of unsaid) if (hasLeft(id.split(".")[0])) threads.cancelRead(id)
   const requests = [...unsaid].slice(0, requestsPerPause).map((id) => {
@@ -222,9 +230,10 @@ function sayRead() {
     const echo = { id, seq }
     const confirm = () => unconfirmed.get(id) === seq && unconfirmed.delete(id)
     echoes.add(echo)
-    // If no node answers, the next connection sends it again.
+    const retry = () => connection.state === "live" && resends.request(retryPause, retryPause)
+    // Without a connection, the next one sends it again.
     return put(`/v1/threads/${id}/read`, { seq })
-      .then(({ unread }) => (confirm(), threads.count(id, unread)), ({ passes }) => passes || confirm())
+      .then(({ unread }) => (confirm(), threads.count(id, unread)), ({ passes }) => (passes ? retry() : confirm()))
       .then(() => setTimeout(() => echoes.delete(echo), echoWait))
   })
   threads.sending = Promise.all([threads.sending, ...requests]).then(() => {})

@@ -26,12 +26,13 @@ extension ChatActions {
 
     /// Newest first. An entry counts as read once its message was read or deleted, or is out of the reader's sight.
     ///
-    /// - Returns: also how many entries of every kind are unread.
+    /// - Returns: also how many entries of every kind are unread. Those of an unavailable channel count as unread.
     package func inbox(
         of reader: Principal, _ request: InboxRequest, _ consistency: Consistency
-    ) async throws -> (entries: [NotificationView], unread: UInt32) {
-        let unread = try await self.unreadEntries(of: reader, consistency)
-        let count = UInt32(clamping: unread.count)
+    ) async throws -> (entries: [NotificationView], unread: Partial<UInt32>) {
+        let found = try await self.chat.unreadEntries(of: reader, consistency)
+        let unread = found.records.map { NotificationView(record: $0, isRead: false) }
+        let count = Partial(UInt32(clamping: unread.count), unavailable: found.undecided.map(\.channel))
         // Older nodes cannot decode a query for these kinds, and no entry has them yet.
         if request.kind?.isBulk == true, !self.hasFourthVersion { return ([], count) }
         guard request.unreadOnly else {
@@ -51,7 +52,7 @@ extension ChatActions {
     }
 
     package func unreadCount(of reader: Principal) async throws -> UInt32 {
-        UInt32(clamping: try await self.unreadEntries(of: reader, .linearizable).count)
+        UInt32(clamping: try await self.chat.unreadEntries(of: reader).records.count)
     }
 
     /// The messages that the entries are about.
@@ -61,12 +62,5 @@ extension ChatActions {
     ) async throws -> Partial<[MessageID: MessageView]> {
         let messages = entries.compactMap(\.record.message).filter { $0.seq > 0 }
         return try await self.availableMessages(messages, viewer: viewer, consistency, isOptional: isOptional)
-    }
-
-    /// All unread entries, newest first.
-    private func unreadEntries(of reader: Principal, _ consistency: Consistency) async throws -> [NotificationView] {
-        try await self.chat.unreadEntries(of: reader, consistency).records.map {
-            NotificationView(record: $0, isRead: false)
-        }
     }
 }

@@ -52,6 +52,7 @@ struct MessageRoutes: Sendable {
 
     /// A page, always oldest first; without a position the newest. It has no cursor: one pages by seq.
     private func listMessages(_ call: RestCall) async throws -> RestAnswer {
+        try PageTurns.requireRoom()
         guard let text = call.query["channel_id"] else {
             throw Problem([FieldError(field: "channel_id", .required)])
         }

@@ -34,6 +34,7 @@ struct PinRoutes: Sendable {
 
     /// Newest pin first; a page's cursor is its last message.
     private func listPins(_ call: RestCall) async throws -> RestAnswer {
+        try PageTurns.requireRoom()
         let channel: ChannelID = try call.pathID()
         let actor = try call.actor
         let page = ListPage(

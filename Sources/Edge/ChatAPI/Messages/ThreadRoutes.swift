@@ -72,6 +72,7 @@ struct ThreadRoutes: Sendable {
 
     /// The root and a page of replies, oldest first.
     private func thread(_ call: RestCall) async throws -> RestAnswer {
+        try PageTurns.requireRoom()
         let message = try call.pathMessageID()
         let actor = try call.actor
         let page = ListPage(

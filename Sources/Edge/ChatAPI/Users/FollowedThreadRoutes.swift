@@ -21,6 +21,7 @@ struct FollowedThreadRoutes: Sendable {
 
     /// Newest activity first; `unread` counts threads of all pages.
     private func followedThreads(_ call: RestCall) async throws -> RestAnswer {
+        try PageTurns.requireRoom()
         let actor = try call.actor
         let isUnreadOnly = try call.flag("unread")
         let limit = try call.limit()

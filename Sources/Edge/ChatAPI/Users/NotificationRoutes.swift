@@ -35,6 +35,7 @@ struct NotificationRoutes: Sendable {
 
     /// Newest first; `unread` counts those of every kind.
     private func listNotifications(_ call: RestCall) async throws -> RestAnswer {
+        try PageTurns.requireRoom()
         let actor = try call.actor
         var kind: NotificationKind?
         if let name = call.query["type"] {
@@ -57,11 +58,12 @@ struct NotificationRoutes: Sendable {
         let (views, unread) = try await self.actions.inbox(
             of: actor, .init(kind: kind, unreadOnly: unreadOnly, before: before, limit: limit), call.consistency)
         let next = views.count == Int(limit) ? views.last.map { "\($0.record.number)" } : nil
-        let messages = try await self.actions.messages(of: views, viewer: actor, call.consistency)
+        let found = try await self.actions.messages(of: views, viewer: actor, call.consistency)
+        let messages = Partial(found.available, unavailable: found.unavailable + unread.unavailable)
         let cursor = next.map { page.cursors.cursor(at: $0, list: page.name, reader: page.reader) }
         return await .json(texts: messages.available.values.textBytes) {
             $0.notifications(
-                views, about: messages, reader: actor.user, nextCursor: cursor, unread: unread,
+                views, about: messages, reader: actor.user, nextCursor: cursor, unread: unread.available,
                 accountKind: self.actions.chat.accountKind)
         }
     }

@@ -53,6 +53,7 @@ struct RestEnvelope: RouterMiddleware {
         self.seal(&response, context)
         if let origin {
             response.headers[.accessControlAllowOrigin] = origin
+            if response.headers[.retryAfter] != nil { response.headers[.accessControlExposeHeaders] = "Retry-After" }
             // The cookie of a session is for these paths only, and good only with what the page has.
             if request.uri.path.hasPrefix("/auth/") { response.headers[.accessControlAllowCredentials] = "true" }
             response.headers.append(HTTPField(name: .vary, value: "Origin"))

@@ -35,6 +35,9 @@ package final class GatewayServer: Sendable {
         var isStopped = false
     }
 
+    /// Whether the current task works for a connection.
+    @TaskLocal package static var isServingClient: Bool = false
+
     private let settings: GatewaySettings
     private let group: any EventLoopGroup
     private let logger: Logger
@@ -99,9 +102,11 @@ package final class GatewayServer: Sendable {
         let ticking = loops.map { $0.startTicking() }
         let hubTicking = self.startHubTicking()
         let serving = Task {
-            async let jobs: Void = self.work()
-            await self.serve()
-            await jobs
+            await Self.$isServingClient.withValue(true) {
+                async let jobs: Void = self.work()
+                await self.serve()
+                await jobs
+            }
         }
         self.state.withLock { state in
             state.listener = listener
@@ -117,6 +122,8 @@ package final class GatewayServer: Sendable {
         let prepare = self.settings.prepareListener
         return try await ServerBootstrap(group: self.group)
             .serverChannelOption(.backlog, value: 1_024)
+            // A busy loop has few turns, and a connection that is not accepted cannot even be refused.
+            .serverChannelOption(.maxMessagesPerRead, value: 16)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelInitializer { listener in listener.eventLoop.makeCompletedFuture { try prepare(listener) } }
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -214,12 +221,16 @@ package final class GatewayServer: Sendable {
 
     /// One task for each HTTP connection, all awaited here.
     private func serve() async {
+        let turns = Dictionary(
+            uniqueKeysWithValues: self.group.makeIterator().map { (ObjectIdentifier($0), PageTurns($0)) })
         await withDiscardingTaskGroup { group in
             for await accepted in self.connections {
                 group.addTask(executorPreference: self.executors[ObjectIdentifier(accepted.loop)]) {
-                    switch accepted.connection {
-                    case .http1(let channel): await self.http1.handle(value: channel, logger: self.logger)
-                    case .http2(let value): await self.http2.handle(value: value, logger: self.logger)
+                    await PageTurns.$current.withValue(turns[ObjectIdentifier(accepted.loop)]) {
+                        switch accepted.connection {
+                        case .http1(let channel): await self.http1.handle(value: channel, logger: self.logger)
+                        case .http2(let value): await self.http2.handle(value: value, logger: self.logger)
+                        }
                     }
                 }
             }

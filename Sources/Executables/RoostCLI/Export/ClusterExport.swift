@@ -105,6 +105,7 @@ final class ClusterExport: ExportSource {
 
     func file(_ id: String, from offset: Int, in channel: String) async throws -> Data {
         var isChannelReadable = false
+        let began = ContinuousClock.now
         while true {
             let reason: String
             do {
@@ -114,6 +115,11 @@ final class ClusterExport: ExportSource {
                 return part
             } catch let refusal as ImportRefusal where refusal.code == "scanning" && self.scanWaitsLeft > 0 {
                 self.scanWaitsLeft -= 1
+                try await Task.sleep(for: .seconds(1))
+                continue
+            } catch let refusal as ImportRefusal where refusal.code == "overloaded" {
+                // The file is not at fault, and must not be left out.
+                guard ContinuousClock.now - began < ImportConnection.outageMax else { throw refusal }
                 try await Task.sleep(for: .seconds(1))
                 continue
             } catch let refusal as ImportRefusal where refusal.isOfDamage {

@@ -6,6 +6,7 @@ import NIOCore
 import PeerTransport
 import Placement
 import Replication
+import RouteKit
 import Routing
 import Telemetry
 import WriteAheadLog
@@ -127,7 +128,7 @@ extension ClusterNode {
             Double($0.statistics.slowdowns)
         }
         onLoop("roost_reads_refused_total", "Reads refused because they could not have started in time.") {
-            Double($0.readsRefused)
+            Double($0.readsRefused + PageTurns.refused)
         }
         onLoop("roost_reads_expired_total", "Waiting reads dropped because their deadline had passed.") {
             Double($0.readsExpired)

@@ -4,6 +4,7 @@ import ChatService
 import ClusterModel
 import Deliveries
 import Descriptors
+import Gateway
 import LinkPreviews
 import Mail
 import OutboundHTTP
@@ -84,12 +85,12 @@ final class NodeService: ChatService, FeedSource {
 
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
         guard let router = self.router else { throw .unavailable(retryAfterSeconds: 1) }
-        return try await router.ask(query, consistency: consistency)
+        return try await router.ask(query, consistency: consistency, forClient: GatewayServer.isServingClient)
     }
 
     func ask(all reads: [BatchedRead], consistency: Consistency) async -> [Result<QueryAnswer, ServiceError>] {
         guard let router = self.router else { return reads.map { _ in .failure(.unavailable(retryAfterSeconds: 1)) } }
-        return await router.ask(all: reads, consistency: consistency)
+        return await router.ask(all: reads, consistency: consistency, forClient: GatewayServer.isServingClient)
     }
 
     func searchAvailable(

@@ -3,6 +3,7 @@ import Gateway
 import Logging
 import NIOCore
 import Replication
+import RouteKit
 import Synchronization
 import Telemetry
 
@@ -16,6 +17,8 @@ final class OverloadReporter: Sendable {
 
     private let routes: RouteMeter
     private let logger: Logger
+    /// Only the second knows of `taskset`.
+    private let cores: Int = min(ThreadCounts.machine.cores, ProcessInfo.processInfo.activeProcessorCount)
     private let totals: Mutex<Totals> = Mutex(Totals())
     private let watch: Mutex<OverloadWatch> = Mutex(OverloadWatch())
 
@@ -37,11 +40,11 @@ final class OverloadReporter: Sendable {
     }
 
     private func sample(_ host: ReplicationHost) {
-        let now = Totals(readsRefused: host.readsRefused)
+        let now = Totals(readsRefused: host.readsRefused + PageTurns.refused)
         let before = self.totals.withLock { exchange(&$0, with: now) }
         var sample = OverloadWatch.Sample(length: now.at - before.at, requests: self.routes.takeRecent())
         sample.lacksProcessors = host.lacksProcessors
-        sample.processorUse = (now.processorTime - before.processorTime) / (sample.length * ThreadCounts.machine.cores)
+        sample.processorUse = (now.processorTime - before.processorTime) / (sample.length * self.cores)
         sample.refusedReads = now.readsRefused > before.readsRefused
         switch self.watch.withLock({ [sample] in $0.take(sample) }) {
         case .overloaded?:

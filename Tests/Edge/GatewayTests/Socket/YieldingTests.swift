@@ -1,5 +1,6 @@
 import NIOCore
 import NIOPosix
+import RouteKit
 import Synchronization
 import Testing
 

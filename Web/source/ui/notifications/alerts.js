@@ -153,7 +153,9 @@ export const closeUnlessHeld = () => close(({ data }) => !data?.isHeld)
 /** Closes the notifications whose entries were read, on any device. */
 export async function closeRead() {
   const shown = await shownNotifications()
-  const isKnownRead = ({ tag }) => inbox.isRead(tag.replace("roost-", ""))
+  const isKnownRead = (
+    { tag },
+  ) => (tag === summaryTag && inbox.unread > 0 ? false : inbox.isRead(tag.replace("roost-", "")))
   if (shown.every((each) => isKnownRead(each) !== undefined)) return await close(isKnownRead, shown)
   const { items, next_cursor } = await get("/v1/notifications", { unread: true, limit: unreadPage })
   const unread = new Set(items.map(({ id }) => numberOf(id)))

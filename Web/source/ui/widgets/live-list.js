@@ -16,6 +16,7 @@ const gapPause = 10_000
 
 /**
  * `read` gives the first `length` items, and `stored` those on the device, if it has the list.
+ * A page with `hasGaps` lacks rows, and one that `isPartial` lacks at least a part of one.
  * `keep` may return a stand-in for the open item when it leaves the list.
  * `essence` gives the part of an item that its row depends on, if that is not all of it.
  * @template {{ key: string }} Item
@@ -24,7 +25,7 @@ const gapPause = 10_000
  *   filter: () => string,
  *   step: number,
  *   isReturn: boolean,
- *   read: (length: number) => Promise<{ items: Item[], hasMore: boolean, hasGaps?: boolean }>,
+ *   read: (length: number) => Promise<{ items: Item[], hasMore: boolean, hasGaps?: boolean, isPartial?: boolean }>,
  *   stored?: (length: number) => Item[] | null,
  *   row: (item: Item) => HTMLElement,
  *   essence?: (item: Item) => unknown,
@@ -66,7 +67,7 @@ export function liveList({ kind, filter, step, isReturn, read, stored, row, esse
   }
 
   /** @param {Awaited<ReturnType<typeof read>>} page */
-  function draw({ items, hasMore, hasGaps = false }) {
+  function draw({ items, hasMore, hasGaps = false, isPartial = hasGaps }) {
     const old = [...rows.values()]
     const index = drawnTurn === turn ? old.findIndex(({ made }) => made.querySelector("[aria-current]")) : -1
     const kept = index >= 0 && !items.some(({ key }) => key === old[index].item.key) && keep(old[index].item)
@@ -82,7 +83,7 @@ export function liveList({ kind, filter, step, isReturn, read, stored, row, esse
     note.replaceChildren(...(rows.size || hasGaps ? [] : [empty()]))
     gaps.textContent = phrases.listIncomplete
     gaps.hidden = !hasGaps
-    if (hasGaps) refreshSoon(gapPause) // No frame says that an overload has ended.
+    if (isPartial) refreshSoon(gapPause) // No frame says that an overload has ended.
     more.hidden = !hasMore
     lengths.set(kind, length)
     lastItems.keep(name(), items)
