@@ -164,3 +164,12 @@ Deno.test("the members of a large channel do not count together, also after many
     Math.random = random
   }
 })
+
+Deno.test("with more unread entries than are listed, only the deletion of an old message causes a count", async () => {
+  const lists = { notifications: { ...listOf(entry(9, "mention")), unread: 500 } }
+  const client = await openClient([{ seq: 9, read_seq: 2, unread: 7 }], undefined, lists)
+  await client.receive(created(message(10)), revised(11, "deleted", tombstone(10)))
+  assert.equal(await countsAfter(client, 1_000), 0)
+  await client.receive(revised(12, "deleted", tombstone(4)))
+  assert.equal(await countsAfter(client, 1_000), 1)
+})

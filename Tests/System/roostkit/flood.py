@@ -30,14 +30,20 @@ class Flood:
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
         self.port, self.path, self.tokens = node.http_port, path, tokens
         self.outcomes: Counter[str] = Counter()
+        # Browsers and proxies keep their connections too.
+        self._idle: list[tuple[asyncio.StreamReader, asyncio.StreamWriter]] = []
+
+    def _close(self) -> None:
+        while self._idle:
+            self._idle.pop()[1].close()
 
     async def _get(self, number: int) -> None:
-        reader, writer = await asyncio.open_connection("127.0.0.1", self.port)
+        reader, writer = self._idle.pop() if self._idle else await asyncio.open_connection("127.0.0.1", self.port)
         token = self.tokens[number % len(self.tokens)]
         writer.write(f"GET {self.path} HTTP/1.1\r\nHost: roost\r\nAuthorization: Bearer {token}\r\n\r\n".encode())
         head = (await asyncio.wait_for(reader.readuntil(b"\r\n\r\n"), 300)).decode().lower()
         body = await reader.readexactly(int(re.findall(r"content-length: (\d+)", head)[0]))
-        writer.close()
+        self._idle.append((reader, writer))
         is_served = head.startswith("http/1.1 200")
         assert is_served or "retry-after: " in head, head
         self.outcomes["ok" if is_served else json.loads(body)["code"]] += 1
@@ -48,6 +54,7 @@ class Flood:
         async def serve_all() -> None:
             for first in range(0, requests, 8):
                 await asyncio.gather(*map(self._get, range(first, min(first + 8, requests))))
+            self._close()
 
         began = time.monotonic()
         asyncio.run(serve_all())
@@ -63,5 +70,6 @@ class Flood:
 
         async def offer_all() -> None:
             await asyncio.gather(*map(get_on_time, range(int(rate * seconds))))
+            self._close()
 
         asyncio.run(offer_all())

@@ -40,6 +40,7 @@ class Scene:
         self.channel = f"/v1/channels/{self.room}"
         self.root = ada.say(self.room, "A thread that Ada follows")
         self.aside = ben.say(self.room, "A thread that she does not follow")
+        read(ada, self.aside)
         self.last = self.group = self.other = None
 
     @property
@@ -131,7 +132,7 @@ EVENTS = {
     "call.updated": lambda s: s.here(seq=s.state()["seq"] + 1, call=s.call()),
     "members.changed": lambda s: s.here(seq=s.state()["seq"] + 2, member_count=3),
 }
-# With more than a page of unread entries, a count also lists the mentions, direct messages and keywords.
+# With more than three pages of unread entries, a count also lists the mentions, direct messages and keywords.
 COUNT = ["GET /v1/notifications"] * 5
 OVERVIEW = "GET /v1/channels/{id}/overview"
 ALWAYS = {
@@ -160,9 +161,10 @@ WHILE_OPEN = {
     # The line that says what has changed needs the earlier values.
     "channel.updated": [OVERVIEW],
     "channel.archived": [OVERVIEW],
-    "channel.unarchived": [OVERVIEW],
-    # The frame says that the messages on the screen may be outdated.
-    "channel.reset": [OVERVIEW, "GET /v1/messages"],
+    # The message box returns, and no event keeps its list of apps current.
+    "channel.unarchived": [OVERVIEW, "GET /v1/apps"],
+    # The frame says that the messages on the screen may be outdated. The user reads those that it has skipped.
+    "channel.reset": ["read", OVERVIEW, "GET /v1/messages"],
 }
 
 
@@ -179,12 +181,12 @@ def test_each_documented_event_has_a_row():
 
 @pytest.fixture(scope="module")
 def people():
-    """Ada's inbox has 1,000 entries, of which 120 are unread."""
+    """Ada's inbox has 1,000 entries, of which 320 are unread."""
     with Cluster(1, ["--registration", "open", "--rate-limits", "off"]) as cluster:
         node = cluster.start().nodes[0]
         ben, ada, kim = (register(node, name) for name in ("ben", "ada", "kim"))
         room = joined(ben, ada)
-        read(ada, [ben.say(room, f"@ada {number}") for number in range(1000)][879])
+        read(ada, [ben.say(room, f"@ada {number}") for number in range(1000)][679])
         yield ada, ben, kim
 
 

@@ -42,7 +42,7 @@ def act(chance, ada, ben, devices, messages):
             page.find(".thread .message" if thread else ".channel .message")
 
 
-@pytest.mark.parametrize(("seed", "backlog"), [(1, 0), (2, 0), (3, 120)])
+@pytest.mark.parametrize(("seed", "backlog"), [(1, 0), (2, 0), (3, 320)])
 def test_every_badge_equals_a_fresh_clients(seed, backlog):
     with Cluster(1, ["--registration", "open", "--rate-limits", "off"]) as cluster, contextlib.ExitStack() as stack:
         node, chance = cluster.start().nodes[0], random.Random(seed)

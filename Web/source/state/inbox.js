@@ -5,7 +5,7 @@
 import { changed } from "./changes.js"
 import { channels, counts, keywordHits, seenMentions } from "./channel.js"
 import { mentionsMe } from "./events.js"
-import { missed } from "./missed.js"
+import { missed, numberOf } from "./missed.js"
 import { inboxCopy } from "./inbox-copy.js"
 import { notifySettings } from "./notify-settings.js"
 import { Paced, shortSpreadOf } from "./paced.js"
@@ -38,10 +38,10 @@ let isCurrent = false
 let unreadRows = new Set() // their `rowKey`s
 let rowsCounted = 0
 let unreadEntries = null // The newest of them, or null while they are unknown.
-let unlistedIn = null // The ids of the channels and threads that may have older ones, or null if there are none.
+let unlistedIn = null // channel or thread id → the seq up to which it may have older ones; null if there are none
 let incompleteCounts = 0 // in a row
 const markers = new Map() // channel or thread id → its marker in the last frame of this connection
-const settledIds = new Set() // The entries that frames have made read since the last count.
+const settledIds = new Set() // The entries that the last count, or a frame since, has found read.
 let calls = new Map() // channel or thread id → the seqs of its unread mentions, keywords and direct messages
 const outdated = new Map() // channel id → the last count that may lack one of its keywords
 const readEarly = new Set() // IDs of entries that are shown as read before the server is told
@@ -88,6 +88,7 @@ export const inbox = {
   /** `isAfterGap`: events may have been missed since the last count. `given` is the list of a `ready`. */
   async count(isAfterGap = true, given = null) {
     const asked = (turn += 1)
+    const earlier = unreadEntries ?? []
     arrived = []
     unreadEntries = null
     if (isAfterGap) {
@@ -98,7 +99,7 @@ export const inbox = {
     }
     hasGap ||= isAfterGap
     try {
-      await takeCount(asked, given)
+      await takeCount(asked, given, earlier)
     } catch (problem) {
       // Frames only add to a count, so the first one must succeed.
       if (isAfterGap && problem.passes) recounts.request(quietPause, spreadMax)
@@ -188,7 +189,7 @@ export const inbox = {
   },
 }
 
-async function takeCount(asked, given) {
+async function takeCount(asked, given, earlier) {
   const isWanted = () => asked === turn
   const unreadBefore = unreadPlaces()
   const { answer, rows, all } = given ? withRows(asShown(given, { unread: true })) : await newestUnread(isWanted)
@@ -201,8 +202,10 @@ async function takeCount(asked, given) {
   incompleteCounts = answer.unavailable_channel_ids?.length ? incompleteCounts + 1 : 0
   if (!incompleteCounts) unreadEntries = [...all]
   else recounts.request(quietPause * incompleteCounts ** 2, spreadMax)
-  unlistedIn = all.length < answer.unread ? new Set([...unreadBefore, ...unreadPlaces()]) : null
+  unlistedIn = all.length < answer.unread ? new Map([...unreadBefore, ...unreadPlaces()].map(withHead)) : null
   settledIds.clear()
+  const oldest = unlistedIn && all.length ? numberOf(all.at(-1).id) : 0
+  for (const { id } of earlier) if (!listedIds.has(id) && numberOf(id) > oldest) settledIds.add(id)
   inbox.timesOutdated += 1
   inbox.timesSettled += 1
   show(answer.unread, rows.size)
@@ -250,13 +253,18 @@ function asShown(given, query) {
   return { ...page, items, unread: Math.max(page.unread - (isWhole ? all.length - items.length : readEarly.size), 0) }
 }
 
+function withHead(id) {
+  const { seq = Infinity, countedTo = 0 } = channels.get(id.split(".")[0]) ?? {}
+  return [id, Math.max(seq, countedTo)]
+}
+
 const unreadPlaces = () => [...threads.unread, ...[...channels.keys()].filter((id) => channels.get(id).unread > 0)]
 
 /**
- * Takes out the entries that a rule of `settling.js` finds read. `places` are the channels and threads that it concerns.
- * Returns false if the server must count.
+ * Takes out the entries that a rule of `settling.js` finds read. It concerns the channels and threads in `places`, from `seq`
+ * on. Returns false if the server must count.
  */
-function settle(rule, ...places) {
+function settle(rule, places, seq = 0) {
   if (!unreadEntries) return false
   const read = unreadEntries.filter(rule)
   const isSure = !arrived && !unreadEntries.some((entry) => rule(entry) === null)
@@ -268,7 +276,8 @@ function settle(rule, ...places) {
     showCalls(callEntries.filter(isLeft))
     show(inbox.unread - read.length, unlistedIn ? Math.max(unreadRows.size, rowsCounted) : unreadRows.size)
   }
-  const mayLack = () => places.some((id) => unlistedIn.has(id)) || callEntries.some((entry) => rule(entry) !== false)
+  const mayLack = () =>
+    places.some((id) => unlistedIn.get(id) >= seq) || callEntries.some((entry) => rule(entry) !== false)
   return isSure && !(unlistedIn && mayLack())
 }
 
@@ -291,14 +300,14 @@ function noteMarker(id, seq) {
 function hearChannelMarker(frame) {
   const { channel_id, read_seq } = frame
   const before = noteMarker(channel_id, read_seq)
-  const isSure = settle((entry) => isReadInChannel(entry, channel_id, read_seq, before), channel_id)
+  const isSure = settle((entry) => isReadInChannel(entry, channel_id, read_seq, before), [channel_id])
   if (read_seq < before || mayMoveBack(frame)) inbox.recount()
   else if (!isSure) recountWithOthers(frame)
 }
 
 function hearThreadMarker({ message_id: id, seq, unread }) {
   noteMarker(id, seq)
-  const isSure = settle((entry) => isReadInThread(entry, id, seq), id)
+  const isSure = settle((entry) => isReadInThread(entry, id, seq), [id])
   // More unread replies than entries may mean that the marker has moved back.
   if (!isSure || unread > unreadEntries.filter((entry) => isReadInThread(entry, id, Infinity)).length) inbox.recount()
 }
@@ -307,7 +316,7 @@ function hearThreadMarker({ message_id: id, seq, unread }) {
 function hearDeletion(frame) {
   const { id, channel_id, thread_id } = frame.message
   inboxCopy.noteDeleted(id)
-  const isSure = settle((entry) => isReadByDeleting(entry, id), id, thread_id ?? channel_id)
+  const isSure = settle((entry) => isReadByDeleting(entry, id), [id, thread_id ?? channel_id], frame.message.seq)
   if (!isSure) inbox.timesSettled += 1
   if (!isSure || seenMentions.get(channel_id)?.includes(frame.message.seq)) recountWithOthers(frame)
   changed(inbox)
@@ -402,7 +411,8 @@ async function newestUnread(isWanted) {
   const { answer, rows, all } = withRows(await inbox.page(query))
   for (
     let page = answer, read = 1;
-    page.next_cursor && rows.size < 100 && read < rowPagesMax && isWanted();
+    page.next_cursor && (rows.size < 100 || answer.unread <= rowPagesMax * pageLength) && read < rowPagesMax &&
+    isWanted();
     read += 1
   ) {
     page = await inbox.page({ ...query, cursor: page.next_cursor })

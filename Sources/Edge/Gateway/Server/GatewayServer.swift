@@ -122,8 +122,6 @@ package final class GatewayServer: Sendable {
         let prepare = self.settings.prepareListener
         return try await ServerBootstrap(group: self.group)
             .serverChannelOption(.backlog, value: 1_024)
-            // A busy loop has few turns, and a connection that is not accepted cannot even be refused.
-            .serverChannelOption(.maxMessagesPerRead, value: 16)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelInitializer { listener in listener.eventLoop.makeCompletedFuture { try prepare(listener) } }
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -221,8 +219,7 @@ package final class GatewayServer: Sendable {
 
     /// One task for each HTTP connection, all awaited here.
     private func serve() async {
-        let turns = Dictionary(
-            uniqueKeysWithValues: self.group.makeIterator().map { (ObjectIdentifier($0), PageTurns($0)) })
+        let turns = self.executors.mapValues { _ in PageTurns() }
         await withDiscardingTaskGroup { group in
             for await accepted in self.connections {
                 group.addTask(executorPreference: self.executors[ObjectIdentifier(accepted.loop)]) {

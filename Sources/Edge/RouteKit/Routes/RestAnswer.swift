@@ -34,12 +34,7 @@ package struct RestAnswer: Sendable {
     /// - Parameter texts: about how many bytes they have. What takes milliseconds to parse and write is not written on the
     ///   connection's event loop, where others would wait for it.
     package static func json(texts: Int, _ write: @Sendable (inout JSONWriter) -> Void) async -> RestAnswer {
-        let isLarge = texts > Self.textBytesOnLoopMax
-        let lane = isLarge ? PageTurns.current?.offLoop : PageTurns.current?.onLoop
-        await lane?.begin()
-        defer { lane?.end() }
-        guard isLarge else { return .json(.ok, write) }
-        return await withTaskExecutorPreference(globalConcurrentExecutor) { .json(.ok, write) }
+        await (PageTurns.current ?? PageTurns()).write(isLarge: texts > Self.textBytesOnLoopMax) { .json(.ok, write) }
     }
 
     private static let textBytesOnLoopMax = 64 << 10

@@ -1,6 +1,5 @@
 import NIOCore
 import NIOPosix
-import RouteKit
 import Synchronization
 import Testing
 

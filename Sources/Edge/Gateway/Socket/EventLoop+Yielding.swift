@@ -5,7 +5,7 @@ extension EventLoop {
     ///
     /// NIO reads no socket while a task is ready. The delay therefore starts behind the tasks that are queued now, which
     /// would otherwise use it up.
-    package func executeAfterInput(delay: TimeAmount = .microseconds(50), _ work: @escaping @Sendable () -> Void) {
+    func executeAfterInput(delay: TimeAmount = .microseconds(50), _ work: @escaping @Sendable () -> Void) {
         self.execute { self.scheduleTask(in: delay, work) }
     }
 }
