@@ -2,7 +2,7 @@
 // doubt, the server counts again.
 // Badges count only the newest entries. The API still counts a mention that was read in the Inbox, or edited away.
 
-import { changed } from "./changes.js"
+import { changed, listen } from "./changes.js"
 import { channels, counts, keywordHits, seenMentions } from "./channel.js"
 import { mentionsMe } from "./events.js"
 import { missed, numberOf } from "./missed.js"
@@ -334,6 +334,13 @@ function hearEdit(frame) {
 const mayBeginFollow = (message) =>
   message.thread_id && (message.user_id === me.id || mentionsMe(message)) && !threads.follows(message.thread_id) &&
   inbox.callsIn(message.thread_id).some((seq) => seq < message.seq)
+
+let followChanges = 0
+listen((thing) => {
+  if (thing !== threads || followChanges === threads.followChanges) return
+  followChanges = threads.followChanges
+  if (inbox.unread > 0) inbox.recount() // "Follow" settles them too.
+})
 
 function hearLeaving(frame) {
   markers.delete(frame.channel_id)

@@ -4,7 +4,6 @@
 import { held } from "./attention.js"
 import { changed } from "./changes.js"
 import { channels, unavailable } from "./channel.js"
-import { inbox } from "./inbox.js"
 import { outbox } from "./outbox.js"
 import { Paced, PacedSet, shortSpreadOf } from "./paced.js"
 import { me } from "./people.js"
@@ -207,7 +206,6 @@ outbox.define("follow", {
     if (!isOn) threads.count(message_id, 0)
     threads.noteFollowing(message_id, isOn)
     threads.followChanges += 1
-    if (isOn && inbox.unread > 0) inbox.recount() // The earlier replies now count as read.
     changed(threads)
   },
   late: () => changed(threads),
