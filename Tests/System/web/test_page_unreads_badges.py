@@ -64,5 +64,5 @@ def test_every_badge_equals_a_fresh_clients(seed, backlog):
             fresh.driver.execute_async_script("setTimeout(arguments[0], 1500)")
             reload(fresh)
             with contextlib.suppress(TimeoutException):
-                fresh.until(lambda: all(page.execute_script(BADGES) == fresh.execute_script(BADGES) for page in devices))
+                fresh.until(lambda: len({str(page.execute_script(BADGES)) for page in pages}) == 1)
             assert [page.execute_script(BADGES) for page in devices] == [fresh.execute_script(BADGES)] * 2
