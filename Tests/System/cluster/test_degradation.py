@@ -43,6 +43,7 @@ ELSEWHERE = {
     "A node is cut off": ("cluster/test_broken_links.py", "test_a_node_that_is_cut_off_sends_its_clients_away"),
     "A disk stalls": ("ops/test_host_conditions.py", "test_the_only_node_waits_for_a_stalled_disk"),
     "A shard's file is slow": ("cluster/test_slow_files.py", "test_a_slow_file_delays_only_its_shard"),
+    "A node is overloaded": ("ops/test_overload.py", "test_an_overload_is_reported_with_its_cause_and_ends_by_itself"),
     "A sign-on provider is down": ("sign_on/test_oidc.py", "test_a_provider_that_is_down_blocks_only_new_sign_ins"),
 }
 
