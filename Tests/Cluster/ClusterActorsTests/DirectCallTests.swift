@@ -89,7 +89,8 @@ import Testing
             answer.answer(Line(String(repeating: "x", count: 33_600_000)))
         }
         #expect(self.failure(await self.ask(pair, "refuse")) == .unknownActor)
-        #expect(self.failure(await self.ask(pair, "long")) == .tooLarge)
+        // A debug build takes seconds to encode that response.
+        #expect(self.failure(await self.ask(pair, "long", timeout: .seconds(120))) == .tooLarge)
         let bad: Result<[UInt8], any Error> = await withCheckedContinuation { continuation in
             pair.ada.ask(.look, at: Pair.address, Number(.max), timeout: .seconds(10)) {
                 continuation.resume(returning: $0)
