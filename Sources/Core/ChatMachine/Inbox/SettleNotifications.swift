@@ -1,7 +1,7 @@
 import ChatModel
 import ClusterModel
 
-/// Remembers the entries that a count has found settled. It changes no response, so it may be lost, late or repeated.
+/// Remembers the entries that a count has found settled. They count as read already, so it may be lost, late or repeated.
 package struct SettleNotifications: UserCommand {
     package static let kind: CommandKind = .settleNotifications
     package static var result: ResultCase<Void> { .done }
