@@ -229,3 +229,13 @@ Deno.test("a draft that is refused as older after a reconnect gives way to the n
   await (await client.request(list)).respond(listOf("A long answer"))
   assert.deepEqual(versions(client), ["A long answer", "Hi, about"])
 })
+
+Deno.test("a list that an overloaded node keeps refusing is fetched again", async () => {
+  const client = await open(await openClient())
+  await client.receive(notice)
+  for (const pause of [300, 2_000, 4_000]) {
+    await client.advance(pause)
+    await (await client.request(list)).refuse("overloaded")
+  }
+  assert.deepEqual([await requestsAfter(client, 4_900), await requestsAfter(client, 5_500)], [[], [list]])
+})

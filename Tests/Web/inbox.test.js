@@ -173,3 +173,14 @@ Deno.test("with more unread entries than are listed, only the deletion of an old
   await client.receive(revised(12, "deleted", tombstone(4)))
   assert.equal(await countsAfter(client, 1_000), 1)
 })
+
+Deno.test("while a count is incomplete, only the deletion of a mention brings the next one forward", async () => {
+  for (const [seq, counts] of [[2, 0], [3, 1]]) {
+    const [client, mention] = [await open(), entry(3, "mention")]
+    await client.receive(created(mention.message), readElsewhere)
+    await client.advance(300)
+    await (await client.request(route)).respond({ ...listOf(mention), unavailable_channel_ids: ["chn_other"] })
+    await client.receive(revised(4, "deleted", tombstone(seq)))
+    assert.equal(await countsAfter(client, 1_500), counts)
+  }
+})

@@ -318,7 +318,9 @@ function hearDeletion(frame) {
   inboxCopy.noteDeleted(id)
   const isSure = settle((entry) => isReadByDeleting(entry, id), [id, thread_id ?? channel_id], frame.message.seq)
   if (!isSure) inbox.timesSettled += 1
-  if (!isSure || seenMentions.get(channel_id)?.includes(frame.message.seq)) recountWithOthers(frame)
+  // An incomplete count is repeated anyway, and its node may be overloaded.
+  const canWait = isSure || (incompleteCounts > 0 && !callEntries.some(({ message_id }) => message_id === id))
+  if (!canWait || seenMentions.get(channel_id)?.includes(frame.message.seq)) recountWithOthers(frame)
   changed(inbox)
 }
 

@@ -6,6 +6,7 @@ const spreadPerMember = 20 // All members get the same event. Together they then
 const spreadMax = 600_000
 const badgeSpreadMax = 10_000
 const retryMin = 2_000
+const backoffMin = 5_000
 const restMax = 30_000
 
 /** @param {{ member_count: number }} [channel] */
@@ -16,6 +17,20 @@ export const spreadOf = (channel) => Math.min((channel?.member_count ?? 0) * spr
  * @param {{ member_count: number }} [channel]
  */
 export const shortSpreadOf = (channel) => Math.min(spreadOf(channel), badgeSpreadMax)
+
+/** Pauses that grow with the time for which a node has been refusing, however many requests it has refused. */
+export class Backoff {
+  #since = Infinity
+
+  nextPause() {
+    this.#since = Math.min(this.#since, Date.now())
+    return Math.min(Math.max(Date.now() - this.#since, backoffMin), restMax) * (1 + Math.random())
+  }
+
+  reset() {
+    this.#since = Infinity
+  }
+}
 
 /** Work that runs once for a burst of requests, one run at a time, and again after a failure that may pass. */
 export class Paced {
@@ -104,16 +119,18 @@ export class PacedSet {
    */
   constructor(work, mayRetry) {
     this.paced = new Paced(async () => {
-      let failure = null
+      /** @type {{ code?: string }[]} */
+      const failures = []
       for (const key of [...this.#keys]) {
         this.#keys.delete(this.#current = key)
         await work(key).catch((error) => {
           if (error.passes) this.#keys.add(key)
-          if (error.passes || !error.code) failure = error
+          if (error.passes || !error.code) failures.push(error)
         })
+        if (failures.at(-1)?.code === "overloaded" && mayRetry()) break
       }
       this.#current = null
-      if (failure) throw failure
+      if (failures.length) throw failures.at(-1)
     }, mayRetry)
   }
 

@@ -5,7 +5,7 @@ import { held } from "./attention.js"
 import { changed } from "./changes.js"
 import { channels, unavailable } from "./channel.js"
 import { outbox } from "./outbox.js"
-import { Paced, PacedSet, shortSpreadOf } from "./paced.js"
+import { Backoff, Paced, PacedSet, shortSpreadOf } from "./paced.js"
 import { me } from "./people.js"
 import { get, put, remove } from "./rest.js"
 import { connection } from "./socket.js"
@@ -15,7 +15,6 @@ const rememberedMax = 500
 const echoWait = 5_000
 const unreadPagesMax = 20
 const pause = 500
-const retryPause = 5_000
 const requestsPerPause = 10 // Below a node's rate limit, also when all threads are marked at once.
 
 // A reply's event and its notification come from different shards: either may be heard first.
@@ -215,6 +214,7 @@ outbox.define("follow", {
 
 const hasLeft = (channelId) => !channels.has(channelId) && !unavailable.has(channelId)
 
+const backoff = new Backoff()
 const resends = new Paced(() => {
   for (const [id, seq] of unconfirmed) threads.read(id, seq)
   return Promise.resolve()
@@ -228,10 +228,13 @@ function sayRead() {
     const echo = { id, seq }
     const confirm = () => unconfirmed.get(id) === seq && unconfirmed.delete(id)
     echoes.add(echo)
-    const retry = () => connection.state === "live" && resends.request(retryPause, retryPause)
+    const retry = () => connection.state === "live" && resends.request(backoff.nextPause())
     // Without a connection, the next one sends it again.
     return put(`/v1/threads/${id}/read`, { seq })
-      .then(({ unread }) => (confirm(), threads.count(id, unread)), ({ passes }) => (passes ? retry() : confirm()))
+      .then(
+        ({ unread }) => (backoff.reset(), confirm(), threads.count(id, unread)),
+        ({ passes }) => (passes ? retry() : confirm()),
+      )
       .then(() => setTimeout(() => echoes.delete(echo), echoWait))
   })
   threads.sending = Promise.all([threads.sending, ...requests]).then(() => {})

@@ -69,7 +69,9 @@ function isInSight({ type, channel_id, message_id, message, callText }) {
 }
 
 async function describe({ id, type, actor_id, channel_id, message_id, message: told, text, callText }) {
-  const message = told ?? (message_id && (await get(`/v1/messages/${message_id}`).catch(() => null)))
+  // A busy node leaves the message out, so a refusal is not repeated.
+  const message = told ??
+    (message_id && await get(`/v1/messages/${message_id}`, null, { retries: 0 }).catch(() => null))
   if (message) people.meetSender(message)
   await people.know([actor_id, ...peopleIn(message)].filter(Boolean))
   // A notification cannot be redrawn when the table arrives.
