@@ -5,7 +5,9 @@ from types import SimpleNamespace
 
 import pytest
 from roostkit import cleartext
+from roostkit.bots import make, slack
 from roostkit.flood import Flood, keep_to_one_core
+from roostkit.inbox import joined
 from roostkit.load import until
 from roostkit.metrics import metric
 from roostkit.nodes import Cluster, free_ports
@@ -50,3 +52,23 @@ def test_an_overload_is_reported_with_its_cause_and_ends_by_itself():
         assert metric(probe, 'roost_route_requests_total{route="GET /v1/messages"}') >= flood.outcomes.total()
         assert metric(probe, "roost_shard_slowdowns_total") == 0
         assert ben.id not in metrics and room not in metrics + line and "A secret" not in log
+
+
+def test_senders_that_never_retry_lose_no_reply_while_their_shard_refuses_reads():
+    with Cluster(1, ["--registration", "open", "--rate-limits", "off"]) as cluster, ThreadPoolExecutor() as threads:
+        node = cluster.nodes[0]
+        keep_to_one_core(node)
+        ada, ben = register(node, "ada"), register(node, "ben")
+        room, bot = joined(ada, ben), slack(make(ada))
+        hook = ada.post("/v1/webhooks/incoming", {"channel_id": room, "name": "Tool"}).json()["url"]
+        root, *_ = (ada.say(room, f"@ben {number}")["id"] for number in range(500))
+        # Counting reads many rows and writes little JSON, so it is the shard that refuses.
+        flood, sent = Flood(node, "/v1/notifications?limit=1", [ben.token]), 0
+        flooding = threads.submit(flood.offer, 4 * flood.capacity(80), 15)
+        while not flooding.done():
+            assert bot.chat_postMessage(channel=room, text="From a bot", thread_ts=root)["ok"]
+            assert cleartext.post(hook, json={"text": "From a hook", "thread_ts": root}, timeout=60).text == "ok"
+            sent += 2
+        flooding.result()
+        assert metric(node, "roost_reads_refused_total") > 0
+        assert ok(ada.get(f"/v1/messages/{root}"))["reply_count"] == sent

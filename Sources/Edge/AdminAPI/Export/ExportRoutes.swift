@@ -273,7 +273,7 @@ struct ExportRoutes: Sendable {
         }
         let next = last.flatMap { $0 < head ? "\($0)" : nil }
         // Weighs each message beside its text, so that a full page is never written on the event loop.
-        return await .json(texts: bytes + 512 * views.count) { [views, missing] writer in
+        return try await .json(texts: bytes + 512 * views.count) { [views, missing] writer in
             writer.beginObject()
             page.writeFields(views, next: next, lacks: nil, to: &writer) { writer, view in
                 writer.beginObject()

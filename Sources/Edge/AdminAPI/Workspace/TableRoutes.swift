@@ -39,7 +39,7 @@ struct TableRoutes: Sendable {
         let total = table.page.count(filter.statuses, filter.roles)
         let ends = try await self.ends(of: table.page.rows.map(\.user), call.consistency)
         let origins = try await self.actions.origins(of: table.page.rows.map(\.user.id), call.consistency)
-        return await request.response(table, total: total, counts: byStatus + byRole) { writer, row in
+        return try await request.response(table, total: total, counts: byStatus + byRole) { writer, row in
             writer.beginObject()
             writer.key("user")
             writer.user(row.user, row.profile, hasSecondFactor: accounts.hasSecondFactor(row.user.id), view: .full)
@@ -80,7 +80,7 @@ struct TableRoutes: Sendable {
             (name: $0.name, count: canDeleteAbandoned || $0.value != [.abandoned] ? table.page.count($0.value) : 0)
         }
         counts.append(("hidden", table.page.hiddenCount))
-        return await request.response(table, total: table.page.count(statuses), counts: counts) { writer, row in
+        return try await request.response(table, total: table.page.count(statuses), counts: counts) { writer, row in
             writer.beginObject()
             writer.field("id", row.channel.id)
             writer.field("name", row.channel.name)

@@ -142,7 +142,9 @@ struct InteractionRoutes: Sendable {
             try self.limits.requests.spend(responder.bot, call.context)
             let arguments = try await call.slackArguments()
             let payload = try arguments.json("payload")?.asObject ?? arguments.object
-            try await self.actions.asOneRequest { try await responder.respond(with: payload) }
+            try await OverloadedReads.waiting {
+                try await self.actions.asOneRequest { try await responder.respond(with: payload) }
+            }
             return .slack(JSONObject())
         } catch let problem as Problem where problem.code == .tooLarge || problem.code == .timeout {
             throw problem

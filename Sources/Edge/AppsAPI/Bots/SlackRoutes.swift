@@ -74,7 +74,9 @@ struct SlackRoutes: Sendable {
             let request = SlackCall(arguments, slack, key: key, readsEmail: readsEmail, logger: call.context.logger) {
                 try self.storage.addresses(call).post(upload: $0, for: actor).url
             }
-            var fields = try await method.respond(to: request)
+            var fields = try await OverloadedReads.waiting(if: !method.scope.isSubset(of: .read)) {
+                try await method.respond(to: request)
+            }
             if !authenticated.scopes.contains(.read) { fields = method.withholdingStoredData(fields, asked: arguments) }
             // A long list is not written on the connection's event loop.
             let isLong = fields.members.contains { $0.value.asArray?.count ?? 0 > 20 }

@@ -61,7 +61,7 @@ struct HookEntranceRoutes: Sendable {
         do {
             let hook = try await self.actions.incomingHook(of: token.channel, secret: secret)
             guard let post = try await self.post(call, format, dialect, token) else { return .hook(.ok, "ok") }
-            try await self.deliver(post, of: hook, token, call)
+            try await OverloadedReads.waiting { try await self.deliver(post, of: hook, token, call) }
             return .hook(.ok, "ok")
         } catch let disabled as IncomingHook.Disabled {
             return .hook(.notFound, "no_service", disabled.reason)

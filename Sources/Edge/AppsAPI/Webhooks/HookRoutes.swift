@@ -108,7 +108,7 @@ struct HookRoutes: Sendable {
         }
         let lostRights = try await self.actions.lostRights(of: table.page.rows)
         let counts = [(name: "hidden", count: table.page.hiddenCount)]
-        return await request.response(table, total: table.page.visibleCount, counts: counts) { writer, row in
+        return try await request.response(table, total: table.page.visibleCount, counts: counts) { writer, row in
             writer.beginObject()
             writer.hookFields(row.hook, in: row.channel.id, lostRights[row.hook.id])
             writer.field("channel_name", row.channel.name)

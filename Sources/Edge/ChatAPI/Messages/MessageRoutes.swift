@@ -61,7 +61,7 @@ struct MessageRoutes: Sendable {
         guard let channel = ChannelID(text) else { throw Problem(.notFound) }
         let viewer = try call.actor
         let (views, head) = try await self.history(selection, of: channel, viewer: viewer, limit: limit, call)
-        return await .json(texts: views.textBytes) { writer in
+        return try await .json(texts: views.textBytes) { writer in
             writer.beginObject()
             writer.key("items")
             writer.beginArray()

@@ -28,6 +28,7 @@ struct SearchRoutes: Sendable {
         let viewer = try call.actor
         let limit = try call.limit()
         let text = try self.searchText(call)
+        try PageTurns.requireRoom()
         try self.limits.searches.spend(viewer.user, call.context)
         let page = ListPage(
             name: "messages found by \(Self.searchParameters.map { "\($0)=\(call.query[$0] ?? "")" })",
@@ -39,7 +40,7 @@ struct SearchRoutes: Sendable {
             from: cursor ?? SearchCursor(), paging: try call.searchPaging(), limit: limit, zone: call.searchZone,
             prefixes: cursor.map { $0.isByPrefix ? .always : .never } ?? first, viewer: viewer, call.consistency)
         let next = found.next?.text
-        return await .json(texts: found.hits.map(\.message).textBytes) { writer in
+        return try await .json(texts: found.hits.map(\.message).textBytes) { writer in
             writer.beginObject()
             page.writeFields(found.hits, next: next, lacks: .shards(!found.hasAllShards), to: &writer) {
                 $0.hit(

@@ -35,9 +35,6 @@ package final class GatewayServer: Sendable {
         var isStopped = false
     }
 
-    /// Whether the current task works for a connection.
-    @TaskLocal package static var isServingClient: Bool = false
-
     private let settings: GatewaySettings
     private let group: any EventLoopGroup
     private let logger: Logger
@@ -102,7 +99,7 @@ package final class GatewayServer: Sendable {
         let ticking = loops.map { $0.startTicking() }
         let hubTicking = self.startHubTicking()
         let serving = Task {
-            await Self.$isServingClient.withValue(true) {
+            await OverloadedReads.$areRefused.withValue(true) {
                 async let jobs: Void = self.work()
                 await self.serve()
                 await jobs

@@ -22,6 +22,7 @@ package final class PageTurns: Sendable {
     /// Pages get a third of the loop's time, and may be this far ahead of it.
     private static let advanceMax: Duration = .milliseconds(20)
     private static let waitMax: Duration = .seconds(1)
+    private static let pagesMax: Int = 8_192
     /// One stall must not pass for the usual time.
     private static let turnMax: Duration = .milliseconds(250)
     private static let refusals: Atomic<UInt64> = Atomic(0)
@@ -29,20 +30,26 @@ package final class PageTurns: Sendable {
     package static var refused: UInt64 { Self.refusals.load(ordering: .relaxed) }
 
     private let state: Mutex<State> = Mutex(State())
+    private let timeout: Duration
 
-    package init() {}
+    /// - Parameter timeout: a page that cannot get its turn within it is dropped.
+    package init(timeout: Duration = .seconds(3)) { self.timeout = timeout }
 
-    /// Call it before reading a page, so that a refusal costs nothing.
-    package static func requireRoom() throws(Problem) {
-        guard let turns = Self.current, turns.state.withLock({ $0.usualTurn * $0.waiting.count }) > Self.waitMax else {
-            return
-        }
+    /// Frequent routes call it before they read a page, so that a refusal costs nothing.
+    package static func requireRoom() throws(Problem) { try Self.current?.requireRoom(within: Self.waitMax) }
+
+    private func requireRoom(within wait: Duration) throws(Problem) {
+        let isFull = self.state.withLock { $0.usualTurn * $0.waiting.count > wait || $0.waiting.count >= Self.pagesMax }
+        if isFull { throw Self.refusal() }
+    }
+
+    private static func refusal() -> Problem {
         Self.refusals.add(1, ordering: .relaxed)
-        throw Problem(ProblemCode.overloaded)
+        return Problem(ProblemCode.overloaded)
     }
 
     /// - Parameter isLarge: it is never written on the loop.
-    func write(isLarge: Bool, _ page: @Sendable () -> RestAnswer) async -> RestAnswer {
+    package func write(isLarge: Bool, _ page: @Sendable () -> RestAnswer) async throws -> RestAnswer {
         let began = ContinuousClock.now
         if !isLarge, self.state.withLock({ $0.waiting.isEmpty && $0.evenAt - began < Self.advanceMax }) {
             let answer = page()
@@ -50,10 +57,12 @@ package final class PageTurns: Sendable {
             self.state.withLock { $0.evenAt = max($0.evenAt, began) + took * 3 }
             return answer
         }
+        try self.requireRoom(within: self.timeout)
         // Before the hop, or the backlog would hide in the executor's queue.
         await self.awaitTurn()
-        return await withTaskExecutorPreference(globalConcurrentExecutor) {
+        return try await withTaskExecutorPreference(globalConcurrentExecutor) {
             defer { self.passTurn() }
+            guard ContinuousClock.now - began < self.timeout else { throw Self.refusal() }
             return page()
         }
     }

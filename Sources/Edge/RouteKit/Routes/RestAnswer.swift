@@ -33,8 +33,11 @@ package struct RestAnswer: Sendable {
     ///
     /// - Parameter texts: about how many bytes they have. What takes milliseconds to parse and write is not written on the
     ///   connection's event loop, where others would wait for it.
-    package static func json(texts: Int, _ write: @Sendable (inout JSONWriter) -> Void) async -> RestAnswer {
-        await (PageTurns.current ?? PageTurns()).write(isLarge: texts > Self.textBytesOnLoopMax) { .json(.ok, write) }
+    /// - Throws: `overloaded`, so only reads may use it.
+    package static func json(texts: Int, _ write: @Sendable (inout JSONWriter) -> Void) async throws -> RestAnswer {
+        try await (PageTurns.current ?? PageTurns()).write(isLarge: texts > Self.textBytesOnLoopMax) {
+            .json(.ok, write)
+        }
     }
 
     private static let textBytesOnLoopMax = 64 << 10

@@ -29,9 +29,9 @@ package struct TableRequest: Sendable {
     package func response<Row>(
         _ table: MergedTable<Row>, total: UInt64, counts: [(name: String, count: UInt64)],
         _ write: @Sendable (inout JSONWriter, Row) -> Void
-    ) async -> RestAnswer {
+    ) async throws -> RestAnswer {
         let rows = table.page.rows
-        return await .json(texts: rows.count * 300) { writer in
+        return try await .json(texts: rows.count * 300) { writer in
             writer.beginObject()
             writer.key("items")
             writer.beginArray()

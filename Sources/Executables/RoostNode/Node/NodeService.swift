@@ -8,6 +8,7 @@ import Gateway
 import LinkPreviews
 import Mail
 import OutboundHTTP
+import RouteKit
 import Routing
 import SCIM
 import SignOn
@@ -85,12 +86,12 @@ final class NodeService: ChatService, FeedSource {
 
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
         guard let router = self.router else { throw .unavailable(retryAfterSeconds: 1) }
-        return try await router.ask(query, consistency: consistency, forClient: GatewayServer.isServingClient)
+        return try await router.ask(query, consistency: consistency, forClient: OverloadedReads.areRefused)
     }
 
     func ask(all reads: [BatchedRead], consistency: Consistency) async -> [Result<QueryAnswer, ServiceError>] {
         guard let router = self.router else { return reads.map { _ in .failure(.unavailable(retryAfterSeconds: 1)) } }
-        return await router.ask(all: reads, consistency: consistency, forClient: GatewayServer.isServingClient)
+        return await router.ask(all: reads, consistency: consistency, forClient: OverloadedReads.areRefused)
     }
 
     func searchAvailable(
