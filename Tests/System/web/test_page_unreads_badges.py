@@ -1,13 +1,16 @@
 """Two devices count from their frames. After any mix of events they show the badges of a fresh client."""
 
 import contextlib
+import itertools
 import random
 
 import pytest
 from roostkit.desk import Desk, reload
 from roostkit.inbox import choose, joined, read, reply
-from roostkit.nodes import Cluster
-from roostkit.rest import register
+from roostkit.lived_in import lived_in
+from roostkit.nodes import ROOT, Cluster
+from roostkit.releases import PREVIOUS, needs_previous
+from roostkit.rest import login, register
 from selenium.common.exceptions import TimeoutException
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
@@ -42,17 +45,39 @@ def act(chance, ada, ben, devices, messages):
             page.find(".thread .message" if thread else ".channel .message")
 
 
-@pytest.mark.parametrize(("seed", "backlog"), [(1, 0), (2, 0), (3, 320)])
-def test_every_badge_equals_a_fresh_clients(seed, backlog):
-    with Cluster(1, ["--registration", "open", "--rate-limits", "off"]) as cluster, contextlib.ExitStack() as stack:
-        node, chance = cluster.start().nodes[0], random.Random(seed)
-        ben, ada = register(node, "ben"), register(node, "ada")
+@contextlib.contextmanager
+def workspace(kind):
+    """Gives the nodes, Ben and Ada. In a mixed cluster, two nodes of the previous release serve this client."""
+    with Cluster(3 if kind == "mixed" else 1, ["--registration", "open", "--rate-limits", "off"]) as cluster:
+        if kind == "mixed":
+            for node in cluster.nodes[::2]:
+                node.program, node.options = PREVIOUS, [*node.options, "--web", str(ROOT / "Web")]
+        cluster.start()
+        if kind == "lived-in":
+            lived_in(cluster, messages=500)
+        enter = login if kind == "lived-in" else register
+        yield cluster.nodes, enter(cluster.nodes[0], "ben"), enter(cluster.nodes[0], "ada")
+
+
+@pytest.mark.parametrize(
+    ("seed", "backlog", "kind"),
+    [
+        (1, 0, "new"),
+        (2, 0, "new"),
+        (3, 320, "new"),
+        (4, 0, "lived-in"),
+        pytest.param(5, 0, "mixed", marks=needs_previous),
+    ],
+)
+def test_every_badge_equals_a_fresh_clients(seed, backlog, kind):
+    with workspace(kind) as (nodes, ben, ada), contextlib.ExitStack() as stack:
+        chance = random.Random(seed)
         choose(ada, keywords=["budget"])
         old, *rooms = [joined(ben, ada) for _ in range(3)] + [ben.post("/v1/dms", {"user_ids": [ada.id]}).json()["id"]]
         read(ada, [ben.say(old, "@ada, earlier") for _ in range(20 + backlog)][19])
         messages = [ada.say(room, "Good morning") for room in rooms]
         fresh, *devices = pages = [stack.enter_context(Desk("about:blank", size=(1280, 720))) for _ in range(3)]
-        for page in pages:
+        for page, node in zip(pages, itertools.cycle(nodes)):
             page.open(f"{node.http}/#/saved")
             page.sign_in("ada")
         for _ in range(8):
