@@ -24,7 +24,7 @@ def keep_to_one_core(node: Node) -> None:
 
 
 class Flood:
-    """`outcomes` counts `ok` and the codes of refusals."""
+    """`outcomes` counts `ok`, `disconnected` and the codes of refusals."""
 
     def __init__(self, node: Node, path: str, tokens: Sequence[str]) -> None:
         resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
@@ -66,7 +66,10 @@ class Flood:
 
         async def get_on_time(number: int) -> None:
             await asyncio.sleep(number / rate)
-            await self._get(number)
+            try:
+                await self._get(number)
+            except (ConnectionError, asyncio.IncompleteReadError):
+                self.outcomes["disconnected"] += 1
 
         async def offer_all() -> None:
             await asyncio.gather(*map(get_on_time, range(int(rate * seconds))))
