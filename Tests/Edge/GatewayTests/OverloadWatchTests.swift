@@ -26,6 +26,16 @@ import Testing
         #expect(self.reports([10, 10, 10, 10]) == [7: .overloaded, 17: .recovered])
     }
 
+    @Test func `bursts that keep getting reads refused are one overload`() {
+        var (watch, reports) = (OverloadWatch(), [Int: OverloadWatch.Report]())
+        for time in 0..<50 {
+            var sample = self.second(waits: false, use: 0.3)
+            sample.refusedReads = time <= 32 && time % 4 == 0
+            reports[time] = watch.take(sample)
+        }
+        #expect(reports == [8: .overloaded, 38: .recovered])
+    }
+
     @Test func `half load, background work and slow clients are no overload`() {
         #expect(!self.second(use: 0.5, inProgress: 1).isBusy)
         #expect(!self.second(waits: false, inProgress: 50).isBusy)

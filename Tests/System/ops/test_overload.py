@@ -44,6 +44,7 @@ def test_an_overload_is_reported_with_its_cause_and_ends_by_itself():
         assert warning["code"] == "overloaded" and "seconds: GET /v1/messages (" in warning["message"]
         assert check.returncode == 1 and "not healthy: a node is overloaded" in check.stderr
         assert flood.outcomes["ok"] and flood.outcomes.most_common()[0][0] == "overloaded", flood.outcomes
+        assert "disconnected" not in flood.outcomes
         until(lambda: not warnings(), 60, "the end of the warning")
         assert [message["id"] for message in ada.history(aside)] == said
         log, metrics = node.tail(500), cleartext.get(f"{probe.http}/metrics").text
@@ -70,5 +71,13 @@ def test_senders_that_never_retry_lose_no_reply_while_their_shard_refuses_reads(
             assert cleartext.post(hook, json={"text": "From a hook", "thread_ts": root}, timeout=60).text == "ok"
             sent += 2
         flooding.result()
-        assert metric(node, "roost_reads_refused_total") > 0
+        assert metric(node, "roost_reads_refused_total") > 0 and "disconnected" not in flood.outcomes
         assert ok(ada.get(f"/v1/messages/{root}"))["reply_count"] == sent
+
+
+def test_a_sender_is_deactivated_by_a_request_with_a_json_header_and_no_body(alone):
+    ada, ben = register(alone, "ada"), register(alone, "ben")
+    headers = {"Authorization": f"Bearer {ada.token}", "Content-Type": "application/json"}
+    response = cleartext.post(f"{alone.http}/v1/admin/users/{ben.id}/deactivate", headers=headers, timeout=30)
+    assert response.status_code == 204
+    until(lambda: ben.get("/v1/users/me").status_code == 401, 10, "the end of his session")

@@ -29,6 +29,8 @@ package struct OverloadWatch: Sendable {
 
     private static let samplesMax: Int = 10
     private static let beginsAt: Int = 7
+    /// A poller's bursts get others refused, although the node is idle between them.
+    private static let refusingBeginsAt: Int = 3
     private static let endsAt: Int = 3
     private static let reportInterval: Duration = .seconds(60)
 
@@ -47,7 +49,10 @@ package struct OverloadWatch: Sendable {
         self.samples = Array((self.samples + [sample]).suffix(Self.samplesMax))
         self.sinceReport += sample.length
         let busy = self.samples.count { $0.isBusy }
-        self.isOverloaded = self.isOverloaded ? busy > Self.endsAt : busy >= Self.beginsAt
+        let refusing = self.samples.count { $0.refusedReads }
+        self.isOverloaded =
+            self.isOverloaded
+            ? busy > Self.endsAt || refusing > 1 : busy >= Self.beginsAt || refusing >= Self.refusingBeginsAt
         if self.isOverloaded, self.sinceReport >= Self.reportInterval {
             (self.sinceReport, self.isReported) = (.zero, true)
             return .overloaded

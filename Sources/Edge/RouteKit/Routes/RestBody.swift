@@ -20,13 +20,11 @@ package enum RestBody {
 
     /// As `object`, where no body at all means an empty object.
     package static func optionalObject(_ request: Request) async throws -> JSONObject {
-        guard request.headers[.contentType] != nil else {
-            guard try await Self.collect(request).readableBytes == 0 else {
-                throw Problem(.unsupportedMediaType, detail: "The body must be application/json.")
-            }
-            return JSONObject()
+        let (type, body) = (request.headers[.contentType], try await Self.collect(request))
+        guard Self.isJSON(type) || (type == nil && body.readableBytes == 0) else {
+            throw Problem(.unsupportedMediaType, detail: "The body must be application/json.")
         }
-        return try await Self.object(request)
+        return body.readableBytes == 0 ? JSONObject() : try Self.parse(body, .standard)
     }
 
     /// The fields of a form or of a JSON object (RFC 7662 asks for the form).

@@ -10,7 +10,7 @@ struct PageTurnsTests {
         let written = Atomic(0)
         let refused = await withTaskGroup(of: Bool.self) { group in
             for _ in 0..<200 {
-                group.addTask {
+                group.addTask { @Sendable in
                     do {
                         _ = try await turns.write(isLarge: true) {
                             written.add(1, ordering: .relaxed)
