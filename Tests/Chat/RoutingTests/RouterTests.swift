@@ -368,15 +368,9 @@ extension RouterTests {
                 NewChannel(id: channel, name: "aside", folded: "aside", type: .public, topic: ""), by: self.alice))
         for member in members[0...1] { member.router.feeds.subscribe(channel, after: 0) }
         #expect(await cluster.eventually { members[0...1].allSatisfy { $0.sink.events.count == 1 } })
-        let state = ReadState(channel: channel, readSeq: 1, unread: 0, mentions: 0)
-        let shard = cluster.shardMap.shard(of: .channel(channel))
-        // From each node's own replica, as the one that applies it does.
-        for member in members {
-            try await member.host.loop.submit {
-                member.host.feedAside(.readUpdated(state), to: self.alice.user, in: channel, of: shard)
-            }.get()
-        }
-        let notice = UserNotice.readUpdated(state)
+        _ = try await members[0].router.perform(JoinChannel(channel, by: self.bob))
+        _ = try await members[0].router.perform(ReadChannel(channel, seq: 2, by: self.alice))
+        let notice = UserNotice.readUpdated(ReadState(channel: channel, readSeq: 2, unread: 0, mentions: 0))
         #expect(await cluster.eventually { members.allSatisfy { $0.sink.notices.contains(notice) } })
         #expect(members.map { $0.sink.notices.count { $0 == notice } } == [1, 1, 1])
         try await cluster.finish()
@@ -384,11 +378,6 @@ extension RouterTests {
 }
 
 extension ReplicationHost {
-    /// As apply does with an aside.
-    fileprivate func feedAside(_ notice: UserNotice, to user: UserID, in channel: ChannelID, of shard: ShardID) {
-        self.replicas[Int(shard.rawValue)]?.feed(notice, to: user, in: channel)
-    }
-
     /// From a test's thread.
     func loopIsLeader(of shard: ShardID) -> Bool {
         (try? self.loop.submit { self.isLeader(of: shard) }.wait()) ?? false

@@ -31,8 +31,10 @@ import Testing
     {
         var request = request
         request.budget = budget
-        return try projection.positions(
-            of: ShardSearch(channels: [.init(id: general, head: .max)], request: request, step: .positions))
+        return try ShardProjection.$secondsMax.withValue(60) {
+            try projection.positions(
+                of: ShardSearch(channels: [.init(id: general, head: .max)], request: request, step: .positions))
+        }
     }
 
     private func request(_ wanted: SearchWords?, without excluded: SearchWords? = nil) -> SearchRequest {

@@ -8,8 +8,8 @@ import GRDB
 // Finding messages of one shard. What a viewer may see was decided on the machine's state before.
 
 extension ShardProjection {
-    /// How long one search may keep others from the connection of searches.
-    private static let secondsMax: CLongLong = 1
+    /// How long one search may keep others from the connection of searches. Tests that count work raise it.
+    @TaskLocal static var secondsMax: CLongLong = 1
     /// Steps of the index that one search waits for: more than what it may be behind, and what is written meanwhile.
     private static let stepsMax = SearchIndex.lagMax / PostingsWriter.removalsMax + 3
 
