@@ -18,6 +18,7 @@ from .steps import Command, Step, SystemTests, Tier, Unit
 from .tree import Tree
 
 CLOSING_LINE = re.compile(r"^.*Test run with \d+ test.*$", re.MULTILINE)
+FAILED_SWIFT_TEST = re.compile(r"^✘ (Test .* recorded an issue.{0,400})", re.MULTILINE)
 TIERS = {None: Tier.BASIC, "quick": Tier.BASIC, "swift-only": Tier.FULL, "full": Tier.FULL, "long": Tier.LONG,
          "durations": Tier.LONG}
 
@@ -76,6 +77,9 @@ class Run:
         began = self.begin(step)
         status = execution.call(self.root, step.arguments, {"ROOST_BIN": str(self.root / ".build/debug/roost")})
         failures = [f"{step.name}: exit status {status}"] if status else []
+        # Thousands of lines lie between a failure and the summary, and a CI service may show only the end.
+        for log in sorted(self.root.glob(step.logs)) if status and step.logs else []:
+            failures += FAILED_SWIFT_TEST.findall(log.read_text(errors="replace"))[:10]
         self.results.add(Result(step.name, "", fingerprint, round(self.end(step, began), 1), failures))
         self.failures += failures
         return status == 0

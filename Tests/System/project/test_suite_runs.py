@@ -24,7 +24,7 @@ def command(name, **options):
     return Command(name, ["sh", "-c", f"echo {name} >>.build/ran; ! test -e .build/fail-{name}"], **options)
 
 sys.exit(main(Path.cwd(), [
-    command("lint", reads_tests=True), SystemTests("basic", tier=Tier.BASIC),
+    command("lint", reads_tests=True, logs=".build/*.log"), SystemTests("basic", tier=Tier.BASIC),
     SystemTests("parallel", workers=int(sys.argv[1])), SystemTests("serial"),
     SystemTests("long-parallel", tier=Tier.LONG, needs=[command("tools")]), command("mutants", tier=Tier.LONG),
 ], sys.argv[2:]))
@@ -113,6 +113,13 @@ def test_a_run_goes_on_after_failures_and_resumes_with_them(project):
 
 
 @pytest.mark.long
+def test_the_summary_names_a_failed_swift_test(project):
+    project.write(".build/fail-lint")
+    project.write(".build/swift.log", '✔ Test "one" passed\n✘ Test "two" recorded an issue at Two.swift:3:9: No\n')
+    project.run("--full", status=1)
+    assert 'Test "two" recorded an issue at Two.swift:3:9: No' in project.summary and '"one"' not in project.summary
+
+
 def test_a_change_repeats_only_what_it_can_affect(project):
     assert project.run("--long") == ALL
     subprocess.run(["git", "add", "."], cwd=project.root, check=True)
