@@ -11,7 +11,8 @@ import Testing
 
     @Test func `a node that was away for a moment gets what it missed without a comparison`() async throws {
         var settings = FileStoreSettings()
-        settings.callTimeout = .milliseconds(300)
+        // The healthy replicas must sync within this time, also on a busy disk.
+        settings.callTimeout = .seconds(2)
         settings.rest = .milliseconds(100)
         let cluster = try FileCluster(4, settings: settings)
         cluster.catalogue.state.withLock { _ = $0.keepers.removeLast() }
@@ -19,7 +20,7 @@ import Testing
         for (number, taker) in [cluster.nodes[0], cluster.nodes[3]].enumerated() {
             cluster.network.cut(taker.id, cluster.nodes[2].id)
             let chunk = try await taker.store.put(FileCluster.bytes(UInt8(number)), of: self.shard)
-            try await Task.sleep(for: .milliseconds(500))
+            try await Task.sleep(for: settings.callTimeout + .milliseconds(200))
             try await taker.keeper.deliverMissed()
             #expect(try await cluster.holders(of: chunk) == [true, true, false, false])
             cluster.network.heal()

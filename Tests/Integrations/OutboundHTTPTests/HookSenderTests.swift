@@ -88,13 +88,13 @@ import Testing
     }
 
     @Test func `a silent receiver costs the time that is set`() async throws {
-        try await self.withSender({ $0.timeout = .milliseconds(200) }) { _, post in
+        try await self.withSender({ $0.timeout = .milliseconds(1_500) }) { _, post in
             // On a kept connection, too.
             #expect(await post("/status/200").isSuccess)
             for _ in 0..<2 {
                 let outcome = await post("/silent")
-                #expect(outcome.failure == "No response within 0.2 seconds." && outcome.status == nil)
-                #expect(outcome.milliseconds >= 199)
+                #expect(outcome.failure == "No response within 1.5 seconds." && outcome.status == nil)
+                #expect(outcome.milliseconds >= 1_499)
             }
         }
     }

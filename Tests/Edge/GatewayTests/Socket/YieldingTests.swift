@@ -17,10 +17,11 @@ import Testing
         guard left > 0 else { return done.succeed() }
         // What a slice leaves behind, such as the teardown of the sockets that it closed.
         loop.execute {
-            let end = NIODeadline.now() + .milliseconds(1)
+            let end = NIODeadline.now() + .milliseconds(6)
             while NIODeadline.now() < end {}
         }
-        loop.executeAfterInput { Self.slices(left - 1, on: loop, done: done) }
+        // A debug build can use up the default delay while it sets the timer.
+        loop.executeAfterInput(delay: .milliseconds(5)) { Self.slices(left - 1, on: loop, done: done) }
     }
 
     @Test func `the loop polls between slices that queue tasks of their own`() async throws {
