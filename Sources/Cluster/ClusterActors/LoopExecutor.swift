@@ -13,12 +13,19 @@ package final class LoopExecutor: SerialExecutor, TaskExecutor {
     private struct Jobs {
         var waiting: [UnownedJob] = []
         var isScheduled = false
+        var worked: TimeAmount = .zero
+        var workingSince: NIODeadline?
     }
 
     private let loop: any EventLoop
     private let jobs = Mutex(Jobs())
 
     package init(_ loop: any EventLoop) { self.loop = loop }
+
+    /// How long it has run jobs, which includes waiting for a core. Any thread.
+    package var workingTime: Duration {
+        self.jobs.withLock { Duration($0.worked + ($0.workingSince.map { self.loop.now - $0 } ?? .zero)) }
+    }
 
     package func enqueue(_ job: consuming ExecutorJob) {
         let job = UnownedJob(job)
@@ -36,6 +43,7 @@ package final class LoopExecutor: SerialExecutor, TaskExecutor {
     private func run() {
         let batch = self.jobs.withLock { jobs in
             defer { jobs.waiting = [] }
+            jobs.workingSince = self.loop.now
             return jobs.waiting
         }
         for job in batch {
@@ -43,6 +51,7 @@ package final class LoopExecutor: SerialExecutor, TaskExecutor {
                 isolatedTo: self.asUnownedSerialExecutor(), taskExecutor: self.asUnownedTaskExecutor())
         }
         let again = self.jobs.withLock { jobs in
+            if let since = jobs.workingSince.take() { jobs.worked += self.loop.now - since }
             jobs.isScheduled = !jobs.waiting.isEmpty
             return jobs.isScheduled
         }

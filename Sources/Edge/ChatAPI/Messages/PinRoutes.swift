@@ -34,7 +34,8 @@ struct PinRoutes: Sendable {
 
     /// Newest pin first; a page's cursor is its last message.
     private func listPins(_ call: RestCall) async throws -> RestAnswer {
-        try PageTurns.requireRoom()
+        let turn = try PageTurns.begin()
+        defer { turn.end() }
         let channel: ChannelID = try call.pathID()
         let actor = try call.actor
         let page = ListPage(

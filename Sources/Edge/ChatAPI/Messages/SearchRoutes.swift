@@ -28,7 +28,8 @@ struct SearchRoutes: Sendable {
         let viewer = try call.actor
         let limit = try call.limit()
         let text = try self.searchText(call)
-        try PageTurns.requireRoom()
+        let turn = try PageTurns.begin()
+        defer { turn.end() }
         try self.limits.searches.spend(viewer.user, call.context)
         let page = ListPage(
             name: "messages found by \(Self.searchParameters.map { "\($0)=\(call.query[$0] ?? "")" })",

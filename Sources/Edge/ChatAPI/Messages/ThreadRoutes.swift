@@ -72,7 +72,8 @@ struct ThreadRoutes: Sendable {
 
     /// The root and a page of replies, oldest first.
     private func thread(_ call: RestCall) async throws -> RestAnswer {
-        try PageTurns.requireRoom()
+        let turn = try PageTurns.begin()
+        defer { turn.end() }
         let message = try call.pathMessageID()
         let actor = try call.actor
         let page = ListPage(

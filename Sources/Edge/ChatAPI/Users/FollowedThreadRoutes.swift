@@ -21,7 +21,8 @@ struct FollowedThreadRoutes: Sendable {
 
     /// Newest activity first; `unread` counts threads of all pages.
     private func followedThreads(_ call: RestCall) async throws -> RestAnswer {
-        try PageTurns.requireRoom()
+        let turn = try PageTurns.begin()
+        defer { turn.end() }
         let actor = try call.actor
         let isUnreadOnly = try call.flag("unread")
         let limit = try call.limit()

@@ -35,7 +35,8 @@ struct NotificationRoutes: Sendable {
 
     /// Newest first; `unread` counts those of every kind.
     private func listNotifications(_ call: RestCall) async throws -> RestAnswer {
-        try PageTurns.requireRoom()
+        let turn = try PageTurns.begin()
+        defer { turn.end() }
         let actor = try call.actor
         var kind: NotificationKind?
         if let name = call.query["type"] {

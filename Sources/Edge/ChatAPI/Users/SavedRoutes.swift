@@ -41,7 +41,8 @@ struct SavedRoutes: Sendable {
 
     /// An entry whose message the user can no longer read stays, without the message, so that it can be removed.
     private func listSaved(_ call: RestCall) async throws -> RestAnswer {
-        try PageTurns.requireRoom()
+        let turn = try PageTurns.begin()
+        defer { turn.end() }
         let actor = try call.actor
         let limit = Int(try call.limit())
         let page = ListPage(name: "saved", reader: actor.user, cursors: SignedCursors(try self.actions.secrets()))

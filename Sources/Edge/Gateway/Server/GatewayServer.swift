@@ -216,7 +216,7 @@ package final class GatewayServer: Sendable {
 
     /// One task for each HTTP connection, all awaited here.
     private func serve() async {
-        let turns = self.executors.mapValues { _ in PageTurns() }
+        let turns = self.executors.mapValues { executor in PageTurns { executor.workingTime } }
         await withDiscardingTaskGroup { group in
             for await accepted in self.connections {
                 group.addTask(executorPreference: self.executors[ObjectIdentifier(accepted.loop)]) {

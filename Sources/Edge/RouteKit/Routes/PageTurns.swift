@@ -2,7 +2,7 @@ import ClientProtocol
 import NIOCore
 import Synchronization
 
-/// Decides where and when pages of messages are written as JSON, for the connections of one event loop.
+/// Bounds the pages of messages that one event loop serves, and decides where and when they are written as JSON.
 ///
 /// Writing a page can cost more than reading it. Pages would then pile up in the loop, where sends and new connections
 /// wait behind them and nothing can be refused. Beyond a share of the loop's time, they take turns on another thread.
@@ -14,6 +14,30 @@ package final class PageTurns: Sendable {
         /// When the page that is being written got its turn.
         var since: ContinuousClock.Instant?
         var usualTurn: Duration = .zero
+        var inProgress: Int = 0
+        var worked: Duration = .zero
+        /// The sum of each page's equal share in the loop's work. Its growth during a page is what that page has cost.
+        var share: Duration = .zero
+        var usualCost: Duration = .zero
+
+        mutating func divideWork(upTo worked: Duration) {
+            if self.inProgress > 0 { self.share += (worked - self.worked) / self.inProgress }
+            self.worked = worked
+        }
+    }
+
+    /// A page in progress.
+    package struct Page: Sendable {
+        fileprivate let turns: PageTurns
+        fileprivate let began: Duration
+
+        package func end() {
+            self.turns.state.withLock { state in
+                state.divideWork(upTo: self.turns.workingTime())
+                state.inProgress -= 1
+                state.usualCost += (min(state.share - self.began, PageTurns.turnMax) - state.usualCost) / 16
+            }
+        }
     }
 
     /// Of the connection that the current task serves.
@@ -25,18 +49,41 @@ package final class PageTurns: Sendable {
     private static let pagesMax: Int = 8_192
     /// One stall must not pass for the usual time.
     private static let turnMax: Duration = .milliseconds(250)
+    /// The work that the pages in progress may mean for the loop. Waiting for a slow shard is no work.
+    private static let backlogMax: Duration = .milliseconds(1_500)
+    /// So many are never refused for it, because the estimate includes the work of other requests.
+    private static let backlogPagesMin: Int = 32
     private static let refusals: Atomic<UInt64> = Atomic(0)
     /// In this process.
     package static var refused: UInt64 { Self.refusals.load(ordering: .relaxed) }
 
     private let state: Mutex<State> = Mutex(State())
     private let timeout: Duration
+    private let workingTime: @Sendable () -> Duration
 
-    /// - Parameter timeout: a page that cannot get its turn within it is dropped.
-    package init(timeout: Duration = .seconds(3)) { self.timeout = timeout }
+    /// - Parameters:
+    ///   - timeout: a page that cannot get its turn within it is dropped.
+    ///   - workingTime: how long the loop has worked for requests.
+    package init(timeout: Duration = .seconds(3), workingTime: @escaping @Sendable () -> Duration = { .zero }) {
+        self.timeout = timeout
+        self.workingTime = workingTime
+    }
 
-    /// Frequent routes call it before they read a page, so that a refusal costs nothing.
-    package static func requireRoom() throws(Problem) { try Self.current?.requireRoom(within: Self.waitMax) }
+    /// Frequent routes call it before they read a page, so that a refusal costs nothing. They must end the page.
+    package static func begin() throws(Problem) -> Page { try (Self.current ?? PageTurns()).begin() }
+
+    package func begin() throws(Problem) -> Page {
+        try self.requireRoom(within: Self.waitMax)
+        let began: Duration? = self.state.withLock { state in
+            guard state.inProgress < Self.backlogPagesMin || state.usualCost * state.inProgress < Self.backlogMax
+            else { return nil }
+            state.divideWork(upTo: self.workingTime())
+            state.inProgress += 1
+            return state.share
+        }
+        guard let began else { throw Self.refusal() }
+        return Page(turns: self, began: began)
+    }
 
     private func requireRoom(within wait: Duration) throws(Problem) {
         let isFull = self.state.withLock { $0.usualTurn * $0.waiting.count > wait || $0.waiting.count >= Self.pagesMax }
