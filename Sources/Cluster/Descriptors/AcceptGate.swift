@@ -56,7 +56,7 @@ package final class AcceptGate: ChannelInboundHandler {
     }
 
     /// NIO accepts four connections each time it polls, and a busy loop seldom polls. Requests would pile up in the
-    /// kernel's backlog, where none can be refused. A batch must not reach the reserve, which would drop its rest.
+    /// kernel's backlog, where none can be refused. Batches stay small while file descriptors are scarce.
     private func sizeNextBatch(_ context: ChannelHandlerContext) {
         let count = self.reserve.count()
         let batch = DescriptorRule.hasPlenty(count) ? min(count.free / 2, 1_024) : 4

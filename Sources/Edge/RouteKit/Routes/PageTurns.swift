@@ -16,7 +16,7 @@ package final class PageTurns: Sendable {
         var usualTurn: Duration = .zero
         var inProgress: Int = 0
         var worked: Duration = .zero
-        /// The sum of each page's equal share in the loop's work. Its growth during a page is what that page has cost.
+        /// A running total of the loop's work per page in progress. A page's cost is its growth during that page.
         var share: Duration = .zero
         var usualCost: Duration = .zero
 
@@ -49,9 +49,9 @@ package final class PageTurns: Sendable {
     private static let pagesMax: Int = 8_192
     /// One stall must not pass for the usual time.
     private static let turnMax: Duration = .milliseconds(250)
-    /// The work that the pages in progress may mean for the loop. Waiting for a slow shard is no work.
+    /// The limit on the estimated work of all pages in progress. An idle loop adds nothing to the estimate.
     private static let backlogMax: Duration = .milliseconds(1_500)
-    /// So many are never refused for it, because the estimate includes the work of other requests.
+    /// That limit applies only beyond this many pages, because the estimate includes other requests' work.
     private static let backlogPagesMin: Int = 32
     private static let refusals: Atomic<UInt64> = Atomic(0)
     /// In this process.
