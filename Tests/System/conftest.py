@@ -41,6 +41,8 @@ def pytest_collection_modifyitems(items):
             item.add_marker(pytest.mark.heavy)
         if {*ENGINES, "engine"} & set(item.fixturenames):
             item.add_marker(pytest.mark.browser)
+        if item.get_closest_marker("long") or item.get_closest_marker("release"):
+            item.add_marker(pytest.mark.timeout(3600))
 
 
 @pytest.hookimpl(wrapper=True)

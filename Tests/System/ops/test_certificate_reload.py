@@ -57,7 +57,7 @@ def test_sighup_takes_a_good_pair_and_keeps_sockets(served, tmp_path):
     account = {"username": "admin", "password": PASSWORD}
     grant = httpx.post(f"https://{host}/auth/register", json=account, verify=files.context, timeout=60).json()
     renewed = Certificate(tmp_path, "renewed")
-    with connect(f"wss://{host}/ws", ssl=files.context, proxy=None) as socket:
+    with connect(f"wss://{host}/ws", ssl=files.threaded_context, proxy=None) as socket:
         socket.send(json.dumps({"type": "auth", "token": grant["access_token"]}))
         assert json.loads(socket.recv(20))["type"] == "ready"
 

@@ -1,4 +1,5 @@
 """A node behind a reverse proxy: client addresses, URLs, and the configurations in docs/admin/tls-and-proxies.md."""
+import asyncio
 import json
 import os
 import subprocess
@@ -14,7 +15,7 @@ from roostkit.nodes import Cluster, binary
 from roostkit.proxies import Proxy, documented_options
 from roostkit.rest import PASSWORD, register, unique
 from roostkit.tls import Certificate, start_with_tls
-from websockets.sync.client import connect
+from websockets.asyncio.client import connect
 
 OPTIONS = ["--registration", "open", "--shards", "16"]
 
@@ -64,9 +65,14 @@ def download_url(client, file):
 
 def first_frame(proxy, token):
     url = proxy.url.replace("https", "wss") + "/ws"
-    with connect(url, ssl=proxy.certificate.context, origin=f"https://localhost:{proxy.port}", proxy=None) as socket:
-        socket.send(json.dumps({"type": "auth", "token": token}))
-        return json.loads(socket.recv(20))
+    origin = f"https://localhost:{proxy.port}"
+
+    async def exchange():
+        async with connect(url, ssl=proxy.certificate.context, origin=origin, proxy=None) as socket:
+            await socket.send(json.dumps({"type": "auth", "token": token}))
+            return json.loads(await asyncio.wait_for(socket.recv(), 20))
+
+    return asyncio.run(exchange())
 
 
 def test_wrong_passwords_lock_out_only_their_sender(proxy, owner):

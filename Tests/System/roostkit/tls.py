@@ -16,6 +16,10 @@ class Certificate:
         self.key.chmod(0o600)
         self.der = ssl.PEM_cert_to_DER_cert(self.file.read_text())
         self.context = ssl.create_default_context(cafile=self.file)
+        # For `websockets.sync`, which reads and writes in two threads. A session ticket of TLS 1.3 that arrives while
+        # it sends its request can make it hang.
+        self.threaded_context = ssl.create_default_context(cafile=self.file)
+        self.threaded_context.maximum_version = ssl.TLSVersion.TLSv1_2
 
     def server_context(self):
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -175,7 +175,7 @@ def test_socket_mode_through_a_proxy(kind, pool, tmp_path):
                 assert app.owner.put("/v1/admin/settings", {"public_url": proxy.url}).is_success
             url = client.post("/api/apps.connections.open").json()["url"]
             assert url.startswith(proxy.url.replace("https", "wss") + "/ws?")
-            with app.connection(url, ssl=proxy.certificate.context) as line:
+            with app.connection(url, ssl=proxy.certificate.threaded_context) as line:
                 taken = pool.submit(acknowledge, line)
                 assert app.run("through").status_code == 202
                 assert taken.result()["payload"]["text"] == "through"
