@@ -488,7 +488,7 @@ let package = Package(
             ["ClusterModel", "ChatModel", "ChatMachine", "MemoryProjection", "Placement", "Failpoints"]),
         tests("Cluster", "Deployment"),
         tests("Cluster", "Descriptors"),
-        tests("Cluster", "PeerTransport", ["ClusterModel", nioCore, nioPosix, nioTestUtils, nioSSL, log]),
+        tests("Cluster", "PeerTransport", ["ClusterModel", nioCore, nioPosix, nioEmbedded, nioTestUtils, nioSSL, log]),
         tests("Cluster", "ClusterActors", ["ClusterModel", "PeerTransport", nioCore, nioPosix, log]),
         tests("Cluster", "Membership", ["ClusterModel", "Founding", log]),
         tests("Chat", "Replication", ["ClusterModel", "ChatModel", "Raft", "WriteAheadLog"]),

@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
-"""What everyday work costs in a company of 1,000, 10,000 and 100,000 people, on three nodes.
+"""What everyday work costs in a company of 1,000, 10,000 and 100,000 people, and what more nodes give.
 
   company.py [--sizes 1000,10000,100000] [--rows join,history] [--connected 15000] [--messages 100000] [--keep DIR]
+  company.py --sizes 640 --rows day,steps --nodes 1,3,6,9 [--against PROGRAM]
 
 The data is the sample workspace (sample/README.md). Everybody is in #general. Up to --connected people have signed in,
-and each of them is in about 30 channels of 80. CPU is that of all three nodes, for one request at a time. With --keep,
+and each of them is in about 30 channels of 80. CPU is that of all nodes, for one request at a time. With --keep,
 the data is made once in DIR, and later runs start from a copy of it.
 """
 
 import argparse
+import itertools
 import json
 import random
 import resource
@@ -17,6 +19,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +28,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "Tests" / "Syste
 
 from company_crowd import Bystanders, Crowd
 from company_data import Company, company_of, in_parallel, person, say
+from company_day import Day
 from company_storm import Storm
 
 from sample.filling import account
@@ -151,6 +155,16 @@ class Run:
             traffic.wait(count, 120 + 2 * self.chat_seconds)
         return traffic.counts["messages"]
 
+    @cached_property
+    def working_day(self) -> Day:
+        return Day(self.company, self.people(), self.chat_seconds)
+
+    def day(self) -> Figures:
+        return self.working_day.whole()
+
+    def steps(self) -> Figures:
+        return self.working_day.parts()
+
     def beside(self, name: str, event: Callable[[], object]) -> Figures:
         """What a large event does to other people's messages, and to the nodes' opinion of each other."""
         self.people()
@@ -273,7 +287,7 @@ class Run:
 
     def restart(self) -> Figures:
         self.disconnect()
-        node = self.company.cluster.nodes[1]
+        node = self.company.cluster.nodes[:2][-1]
         self.company.settle()
         node.terminate()
         began = time.monotonic()
@@ -290,15 +304,16 @@ class Run:
 
 
 # In the order in which they run. People are connected from `connect` to `storm`.
-ROWS = ["history", "lists", "join", "signup", "connect", "frames", "chat", "mention", "memory"]
+ROWS = ["history", "lists", "join", "signup", "connect", "frames", "chat", "day", "steps", "mention", "memory"]
 ROWS += ["bulk", "imports", "erasure", "hold", "storm", "restart"]
 
 
-def measure(size: int, folder: Path, options: argparse.Namespace) -> dict[str, float]:
+def measure(size: int, nodes: int, program: str | None, folder: Path, options: argparse.Namespace) -> dict[str, float]:
     figures = {}
-    kept = folder / f"company-{size}-{options.messages}"
-    with company_of(size, options.connected, options.messages, kept) as company:
+    kept = folder / f"company-{size}-{options.messages}-{nodes}"
+    with company_of(size, options.connected, options.messages, kept, nodes, program) as company:
         company.spread_leaders()
+        company.finalize()
         run = Run(company, options)
         for row in (row for row in ROWS if row in options.rows):
             for name, value in getattr(run, row)():
@@ -312,6 +327,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--sizes", type=lambda text: list(map(int, text.split(","))), default=[1000, 10_000, 100_000])
     parser.add_argument("--rows", type=lambda text: text.split(","), default=ROWS, help=",".join(ROWS))
+    parser.add_argument("--nodes", type=lambda text: list(map(int, text.split(","))), default=[3])
+    parser.add_argument("--against", metavar="PROGRAM", help="an earlier release, which runs first on the same data")
     parser.add_argument("--connected", type=int, default=15_000)
     parser.add_argument("--messages", type=int, default=100_000, help="in the history")
     parser.add_argument("--requests", type=int, default=300, help="for each row that measures one request")
@@ -327,13 +344,16 @@ def main() -> None:
     if min(options.connected, max(options.sizes)) + 1000 > limit:
         parser.error(f"the limit of {limit} open files is too low for --connected {options.connected}")
 
+    table, programs = {}, [options.against, None] if options.against else [None]
     with tempfile.TemporaryDirectory() as scratch:
-        table = {size: measure(size, options.keep or Path(scratch), options) for size in options.sizes}
+        for size, nodes, program in itertools.product(options.sizes, options.nodes, programs):
+            column = f"{size:,} people on {nodes}" + (", before" if program else "")
+            table[column] = measure(size, nodes, program, options.keep or Path(scratch), options)
     if options.json:
         options.json.write_text(json.dumps(table, indent=1))
-    print("| | " + " | ".join(f"{size:,} people" for size in table) + " |")
+    print("| | " + " | ".join(table) + " |")
     print("| --- |" + " ---: |" * len(table))
-    for name in table[options.sizes[0]]:
+    for name in next(iter(table.values())):
         cells = (f"{row[name]:.{2 if row[name] < 10 else 0}f}" for row in table.values())
         print(f"| {name} | " + " | ".join(cells) + " |")
 

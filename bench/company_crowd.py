@@ -23,6 +23,7 @@ HEARTBEAT_SECONDS, NODE_HEARTBEAT_SECONDS = 25, 30
 PONG = b"\x8a\x80" + bytes(4)
 # Events are not parsed. A mark that two reads split is missed, which is rare.
 MARKS = {"errors": b'"type":"error"', "messages": b'"type":"message.created"', "member frames": b'"type":"member'}
+MARKS["typing"] = b'"type":"typing"'
 
 
 @dataclass
@@ -63,11 +64,20 @@ class Crowd(threading.Thread):
         connection.settimeout(None)
         self.sockets[number] = self.by_descriptor[connection.fileno()] = connection
         self.poll.register(connection, select.EPOLLIN)
-        users = self.company.active_ids
-        watched = [users[number], *random.Random(number).sample(users, min(WATCHED, len(users)))]
-        self.send(number, "presence.watch", user_ids=list(dict.fromkeys(watched)), profiles=True)
+        self.watch(number)
         self.usernames.append(self.company.usernames[number])
         self.loading.append(self.loaders.submit(self.load_lists, number, after_ready(ready)))
+
+    def watch_fields(self, number: int, channel: str | None = None) -> dict[str, object]:
+        """Half of the watched people are the person's partners, and half the open channel's last authors."""
+        users, watched = self.company.active_ids, [self.company.active_ids[number]]
+        for seed in number, channel or f"first view of {number}":
+            watched += random.Random(seed).sample(users, min(WATCHED // 2, len(users)))
+        shown = channel or self.company.channel_ids["general"]
+        return {"user_ids": list(dict.fromkeys(watched)), "profiles": True, "channel_ids": [shown]}
+
+    def watch(self, number: int, channel: str | None = None) -> None:
+        self.send(number, "presence.watch", **self.watch_fields(number, channel))
 
     def load_lists(self, number: int, paths: list[str]) -> None:
         for path in paths:

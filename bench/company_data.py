@@ -1,4 +1,4 @@
-"""A company on three nodes, for company.py: how it is made, kept and started again."""
+"""A company on a cluster, for company.py: how it is made, kept and started again."""
 
 import contextlib
 import http.client
@@ -25,6 +25,7 @@ from sample.api import Api as ClusterApi
 from sample.filling import fill
 from sample.history import texts
 from sample.plan import CHANNEL_MEMBERS_MAX, Channel
+from sample.workspace import PASSWORD
 
 OPTIONS = ["--registration", "open", "--rate-limits", "off", "--log-level", "info"]
 CHANNELS_A_PERSON, NEW_MESSAGES, DAYS = 30, 10, 365
@@ -146,8 +147,8 @@ class Company(Workspace):
         """A request of one person, to the node that this person uses and to no other."""
         return self.api_of(number).call(self.token_of(number), method, path, body)
 
-    def sign_in(self, number: int) -> None:
-        """A whole flow. It links an imported account, or else creates one."""
+    def sign_in(self, number: int) -> Any:
+        """A whole flow, which returns the tokens. It links an imported account, or else creates one."""
         api, who = self.api_of(number), person(number)
         headers, _ = api.exchange("GET", "/auth/oidc/company/start", {})
         cookie = {"Cookie": headers["Set-Cookie"].split(";")[0]}
@@ -156,15 +157,16 @@ class Company(Workspace):
         callback = urlsplit(approve(headers["Location"]))
         headers, _ = api.exchange("GET", f"{callback.path}?{callback.query}", cookie)
         cookie = {"Cookie": headers.get("Set-Cookie", cookie["Cookie"]).split(";")[0]}
-        api.exchange("POST", "/auth/login", cookie, {"ticket": headers["Location"].partition("#/sign-on/")[2]})
+        ticket = headers["Location"].partition("#/sign-on/")[2]
+        return api.exchange("POST", "/auth/login", cookie, {"ticket": ticket})[1]
 
     def cpu(self, nodes: Iterable[Node] | None = None) -> float:
         """Seconds of all nodes. The clock of a process is finer than the ticks in /proc."""
         return sum(time.clock_gettime(~node.pid << 3 | 2) for node in nodes or self.cluster.nodes)
 
-    def written(self) -> int:
+    def written(self, nodes: Iterable[Node] | None = None) -> int:
         """Bytes that all nodes have sent to the disk. A tmpfs counts none."""
-        files = (Path(f"/proc/{node.pid}/io").read_text() for node in self.cluster.nodes)
+        files = (Path(f"/proc/{node.pid}/io").read_text() for node in nodes or self.cluster.nodes)
         return sum(int(text.split("\nwrite_bytes: ")[1].split()[0]) for text in files)
 
     def metric(self, name: str) -> list[float]:
@@ -177,11 +179,11 @@ class Company(Workspace):
         return sum(log.count(b"reports a node as suspect") for log in logs)
 
     def settle(self, seconds: int = 120) -> None:
-        """Until the nodes together use less than a tenth of a core."""
+        """Until the nodes use less than a tenth of a core for each three of them."""
         for _ in range(2 * seconds):
             before = self.cpu()
             time.sleep(0.5)
-            if self.cpu() - before < 0.05:
+            if self.cpu() - before < 0.05 * max(1, len(self.apis) / 3):
                 return
         say(f"the nodes are still busy after {seconds} s")
 
@@ -196,11 +198,16 @@ class Company(Workspace):
 
     def spread_leaders(self) -> None:
         for _ in range(90):
-            led = self.metric("roost_raft_leaders")
-            if max(led) <= 2 * min(led):
+            shards = self.cluster.report(self.token_of(0))["shards"]
+            if not (away := [each["id"] for each in shards if each["leader"] != each["ideal"][0]]):
                 return
             time.sleep(1)
-        say(f"the leaders are not spread: {led}")
+        say(f"these shards lack their preferred leader: {away}")
+
+    def finalize(self) -> None:
+        """Activates the program's data version, because an earlier release may have made the kept data."""
+        grant = self.api.call("POST", "/auth/login", {"username": people.ADMIN, "password": PASSWORD})
+        self.apis[0].call(grant["access_token"], "POST", "/v1/cluster/upgrade/finalize", {})
 
 
 def populate(company: Company) -> None:
@@ -210,7 +217,7 @@ def populate(company: Company) -> None:
     filled = fill(company.api.urls, company.plan, passwords=0)
     records.user_ids.update(filled.user_ids)
     records.channel_ids.update(filled.channel_ids)
-    company.cluster.wait_replicated(filled.token(people.ADMIN))
+    company.cluster.wait_replicated(filled.token(people.ADMIN), min(3, len(company.apis)))
     filled.call(people.ADMIN, "PUT", "/v1/admin/settings", {"public_url": company.cluster.nodes[0].http})
     filled.call(people.ADMIN, "PUT", f"/v1/admin/users/{company.active_ids[0]}/role", {"role": "admin"})
     say(f"signing in {records.active:,} people")
@@ -222,30 +229,35 @@ def populate(company: Company) -> None:
 
 
 @contextlib.contextmanager
-def running(records: Records, kept: Path | None) -> Iterator[Company]:
+def running(records: Records, kept: Path | None, program: str | None) -> Iterator[Company]:
     """Starts nodes on a copy of `kept`, or empty ones. The ports are those that the kept data knows."""
-    with Provider(port=records.ports[-1]) as provider, Cluster(3) as cluster:
+    count = len(records.ports) // 2
+    http_ports, peer_ports = records.ports[:count], records.ports[count:-1]
+    with Provider(port=records.ports[-1]) as provider, Cluster(count) as cluster:
         if kept:
             shutil.copytree(kept, cluster.folder, dirs_exist_ok=True)
         options = OPTIONS + providers_option(cluster.folder, {"company": provider.settings(api_audience=AUDIENCE)})
-        for node, http_port, peer_port in zip(cluster.nodes, records.ports[:3], records.ports[3:6], strict=True):
+        for node, http_port, peer_port in zip(cluster.nodes, http_ports, peer_ports, strict=True):
             node.http_port, node.peer_port, node.options = http_port, peer_port, options
-            node.seeds = [f"127.0.0.1:{port}" for port in records.ports[3:6]]
+            node.seeds = [f"127.0.0.1:{port}" for port in peer_ports] if count > 1 else None
+            node.program = program
         yield Company(cluster.start(600), provider, records)
 
 
 @contextlib.contextmanager
-def company_of(size: int, active: int, messages: int, folder: Path) -> Iterator[Company]:
+def company_of(
+    size: int, active: int, messages: int, folder: Path, nodes: int = 3, program: str | None = None
+) -> Iterator[Company]:
     """Makes the company in `folder` unless it is there. Each run changes only a copy."""
     index = folder / "company.json"
     if not index.exists():
-        records = Records(size, min(size, active), messages, free_ports(7))
-        with running(records, None) as company:
+        records = Records(size, min(size, active), messages, free_ports(2 * nodes + 1))
+        with running(records, None, program) as company:
             populate(company)
             for node in company.cluster.nodes:
                 node.terminate()
             shutil.copytree(company.cluster.folder, folder, ignore=shutil.ignore_patterns("out.*"))
         index.write_text(json.dumps(asdict(records)))
     say(f"starting the company of {size:,}")
-    with running(Records(**json.loads(index.read_text())), folder) as company:
+    with running(Records(**json.loads(index.read_text())), folder, program) as company:
         yield company

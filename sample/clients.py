@@ -60,7 +60,7 @@ class WebClient(threading.Thread):
         unavailable = [each for each in ready.get("unavailable_channel_ids", []) if each in known]
         cursors |= {each: known[each] for each in unavailable[: CURSORS_MAX - len(cursors)]}
         self._position = {"resume": cursors, "cluster_id": ready["cluster_id"]}
-        self.tell("presence.watch", user_ids=self.watched, profiles=True)
+        self.tell("presence.watch", user_ids=self.watched, profiles=True, channel_ids=list(cursors)[:1])
         for path in after_ready(ready):
             self.workspace.call(self.username, "GET", path)
         self.connects += 1

@@ -39,7 +39,7 @@
  *   | { type: "read", channel_id: string, seq: number }
  *   | { type: "typing.start" | "typing.stop", channel_id: string }
  *   | { type: "presence.set", status: Status, until?: string }
- *   | { type: "presence.watch", user_ids: string[], profiles?: boolean }
+ *   | { type: "presence.watch", user_ids: string[], profiles?: boolean, channel_ids?: string[] }
  *   | { type: "call.join", call_id: string, seat?: number }
  *   | { type: "call.leave", call_id: string }
  *   | { type: "call.signal", call_id: string, to: number, data: unknown }

@@ -45,6 +45,11 @@ package protocol ChatService: Sendable {
     /// The hot path: never suspends and never blocks. `completion` runs once, on any thread, and must not block.
     func perform(_ command: any Command, completion: @escaping @Sendable (Result<CommandResult, ServiceError>) -> Void)
 
+    /// The same. With `mayWait`, the leader may hold the command for a moment, so that it shares a round with others.
+    func perform(
+        _ command: any Command, mayWait: Bool,
+        completion: @escaping @Sendable (Result<CommandResult, ServiceError>) -> Void)
+
     /// Asks the shard's state. A refusal is an answer here; most callers want `answer`.
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer
 
@@ -96,6 +101,14 @@ package protocol ChatService: Sendable {
 }
 
 extension ChatService {
+    /// For services without a log.
+    package func perform(
+        _ command: any Command, mayWait: Bool,
+        completion: @escaping @Sendable (Result<CommandResult, ServiceError>) -> Void
+    ) {
+        self.perform(command, completion: completion)
+    }
+
     package var runtime: any Runtime { SystemRuntime() }
     package var isReady: Bool { self.readiness.isReady }
     package var stoppedShards: Set<ShardID> { self.readiness.condition.stoppedShards }

@@ -30,7 +30,8 @@ extension ClusterStatus {
         }
     }
 
-    private static let shardsPerNodeMin: Int = 8
+    /// With the default number of shards, the fullest of so many nodes has about 1.2 times the mean of replicas.
+    private static let evenNodesMax: Int = 12
     private static let shardBytesMax: UInt64 = 20_000_000_000
 
     package var warnings: [Warning] {
@@ -132,11 +133,9 @@ extension ClusterStatus {
         let active: Int = self.nodes.count { $0.record.state == .active }
         let shardCount: Int = self.shards.count { $0.id != .directory }
         var warnings: [Warning] = []
-        // Up to three nodes, each holds every shard.
-        if active > Ring.defaultReplicas, shardCount < active * Self.shardsPerNodeMin {
+        if active > max(Self.evenNodesMax, Self.evenNodesMax * shardCount / ShardMap.defaultShardCount) {
             let message: String = """
-                \(shardCount) shards spread unevenly over \(active) nodes; \(Self.shardsPerNodeMin) shards for each node \
-                are recommended
+                \(shardCount) shards spread unevenly over \(active) nodes, so further nodes add little capacity
                 """
             warnings.append(Warning(.tooFewShards, message))
         }

@@ -12,6 +12,10 @@ package protocol PresenceSource: Sendable {
     /// How people are now, in their order: by the leaders of their shards or, where none answers within two seconds, as
     /// they were last heard of.
     func states(of users: [UserID]) async -> [PresenceState]
+    /// The same for people who are watched here, from what this node has heard. Only the others' leaders are asked.
+    ///
+    /// - Parameter completion: Runs once, before the sink is told of any later change.
+    func states(ofWatched users: [UserID], completion: @escaping @Sendable ([PresenceState]) -> Void) async
     /// Tell the node's sink of each change of this person, from now on.
     func watchPresence(of user: UserID)
     func unwatchPresence(of user: UserID)
@@ -32,6 +36,13 @@ package struct PresenceSpoken: Sendable, Hashable {
     package init(state: PresenceState, hasChoice: Bool) {
         self.state = state
         self.hasChoice = hasChoice
+    }
+}
+
+extension PresenceSource {
+    /// For sources that remember nothing.
+    package func states(ofWatched users: [UserID], completion: @escaping @Sendable ([PresenceState]) -> Void) async {
+        completion(await self.states(of: users))
     }
 }
 

@@ -78,6 +78,7 @@ package struct PresenceTable: Sendable {
 
     package var count: Int { self.entries.count }
     package func leads(_ shard: ShardID) -> Bool { self.led[shard] != nil }
+    package func isWatched(_ user: UserID, by node: NodeID) -> Bool { self.entries[user]?.watchers[node] != nil }
     package var ledShards: [ShardID] { self.led.keys.sorted() }
 
     private func shard(of user: UserID) -> ShardID { self.shardMap.shard(ofKey: user.high, user.low) }

@@ -72,6 +72,6 @@ package protocol ReplicationLinks: Sendable {
     func send(_ heartbeat: NodeHeartbeat, to node: NodeID)
     /// Snapshots and the like, on the lane for bulk. Called on the host's loop.
     func send(_ message: HostMessage, to node: NodeID)
-    /// Feed items for a node that has subscribed here. Called on the host's loop.
-    func deliver(_ items: [FeedItem], to node: NodeID)
+    /// Feed items for a node that has subscribed here. Called on the host's loop. See `PeerLink` for `mayWait`.
+    func deliver(_ items: [FeedItem], to node: NodeID, mayWait: Bool)
 }

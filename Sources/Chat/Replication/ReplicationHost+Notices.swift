@@ -3,6 +3,7 @@
 import ChatMachine
 import ChatModel
 import ClusterModel
+import PeerTransport
 import Placement
 
 extension ReplicationHost {
@@ -26,11 +27,14 @@ extension ReplicationHost {
             if follows { self.enqueue(.ended(shard), to: node) }
             return
         }
-        if follows { replica.feeds.followers.insert(node) }
+        let isNewFollower = follows && replica.feeds.followers.insert(node).inserted
+        let isPoll = position != nil && !isNewFollower
         if let position {
-            for logged in replica.recentNotices.notices(after: position) { self.enqueue(.logged(logged), to: node) }
+            for logged in replica.recentNotices.notices(after: position) {
+                self.enqueue(.logged(logged), to: node, mayWait: logged.notice.isOfMarker)
+            }
         }
-        self.enqueue(.mark(replica.noticeMark), to: node)
+        self.enqueue(.mark(replica.noticeMark), to: node, mayWait: isPoll)
     }
 }
 
@@ -43,7 +47,20 @@ extension ShardReplica {
         guard self.shard != .directory else { return }
         let entry = self.noticePosition
         let logged = self.recentNotices.append(notice, for: user, in: entry)
-        for node in self.feeds.followers { self.host.enqueue(.logged(logged), to: node) }
+        // Only a leader can keep the notice from being overtaken by the result of the next marker.
+        let mayWait = notice.isOfMarker && self.isLeader
+        self.feeds.noticesWaitSince = mayWait ? self.host.milliseconds : nil
+        for node in self.feeds.followers { self.host.enqueue(.logged(logged), to: node, mayWait: mayWait) }
+    }
+
+    /// A message outdates the counts in a waiting notice, which must then not reach a socket that has read newer ones.
+    func sendWaitingNotices(at now: UInt64) {
+        guard let since = self.feeds.noticesWaitSince.take(), now <= since + UInt64(peerWaitMillisecondsMax) else {
+            return
+        }
+        for node in self.feeds.followers where node != self.host.node {
+            self.host.enqueue(.mark(self.noticeMark), to: node)
+        }
     }
 
     /// A snapshot has replaced the state. The mark shows the followers which notices they must get elsewhere.
@@ -59,5 +76,14 @@ extension ShardReplica {
             self.host.enqueue(.ended(self.shard), to: node)
         }
         self.feeds.followers = []
+    }
+}
+
+extension UserNotice {
+    fileprivate var isOfMarker: Bool {
+        switch self {
+        case .readUpdated, .threadReadUpdated: true
+        default: false
+        }
     }
 }

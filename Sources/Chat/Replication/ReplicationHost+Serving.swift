@@ -40,11 +40,11 @@ extension ReplicationHost {
     }
 
     package func propose(
-        _ shard: ShardID, _ proposed: consuming ProposedCommand, ticket: Ticket? = nil,
+        _ shard: ShardID, _ proposed: consuming ProposedCommand, ticket: Ticket? = nil, mayWait: Bool = false,
         _ complete: @escaping (ProposeOutcome) -> Void
     ) {
         guard let replica = self.serving(shard) else { return complete(.notLeader(nil)) }
-        replica.propose(proposed, ticket: ticket, complete)
+        replica.propose(proposed, ticket: ticket, mayWait: mayWait, complete)
     }
 
     /// The word of this node's replica for a read that somebody has asked for by now, to go with it to the leader; nil

@@ -16,6 +16,10 @@ struct Turn {
     var control: [NodeID: [RaftBatch.ShardMessage]] = [:]
     var bulk: [NodeID: [RaftBatch.ShardMessage]] = [:]
     var feeds: [NodeID: [FeedItem]] = [:]
+    /// How many of each node's `feeds` may wait.
+    var unhurriedFeeds: [NodeID: Int] = [:]
+    /// The nodes that the turn has sent such items. Only set while the observer ends the turn.
+    var waitingFeeds: [NodeID] = []
     var isFlushScheduled = false
 }
 
@@ -41,8 +45,9 @@ extension ReplicationHost {
         self.scheduleFlush()
     }
 
-    func enqueue(_ item: FeedItem, to node: NodeID) {
+    func enqueue(_ item: FeedItem, to node: NodeID, mayWait: Bool = false) {
         self.turn.feeds[node, default: []].append(item)
+        if mayWait { self.turn.unhurriedFeeds[node, default: 0] += 1 }
         self.scheduleFlush()
     }
 
@@ -75,15 +80,27 @@ extension ReplicationHost {
         if !self.turn.bulk.isEmpty { Failpoints.hit(.raftAppendSend) }
         self.sendAll(&self.turn.control, isControl: true)
         self.sendAll(&self.turn.bulk, isControl: false)
-        if !self.turn.feeds.isEmpty {
-            let feeds = self.turn.feeds
-            self.turn.feeds.removeAll(keepingCapacity: true)
-            for (node, items) in feeds.sorted(by: { $0.key < $1.key }) {
-                if node == self.node { self.observer?.feed(items) } else { self.links.deliver(items, to: node) }
-            }
-        }
+        if !self.turn.feeds.isEmpty { self.sendFeeds() }
         self.observer?.turnEnded()
+        self.turn.waitingFeeds.removeAll(keepingCapacity: true)
     }
+
+    private func sendFeeds() {
+        let (feeds, unhurried) = (self.turn.feeds, self.turn.unhurriedFeeds)
+        self.turn.feeds.removeAll(keepingCapacity: true)
+        self.turn.unhurriedFeeds = [:]
+        for (node, items) in feeds.sorted(by: { $0.key < $1.key }) {
+            guard node != self.node else {
+                self.observer?.feed(items)
+                continue
+            }
+            if unhurried[node] != nil { self.turn.waitingFeeds.append(node) }
+            self.links.deliver(items, to: node, mayWait: unhurried[node] == items.count)
+        }
+    }
+
+    /// For `turnEnded`: whether this turn has sent `node` a feed item that may wait.
+    package func hasWaitingFeeds(for node: NodeID) -> Bool { self.turn.waitingFeeds.contains(node) }
 
     /// A batch stays well below the transport's frame limit: appends are cut where their bytes add up.
     private func sendAll(_ lanes: inout [NodeID: [RaftBatch.ShardMessage]], isControl: Bool) {

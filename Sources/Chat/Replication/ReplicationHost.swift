@@ -77,6 +77,7 @@ package final class ReplicationHost: @unchecked Sendable {
     let transactions = TransactionWatch()
     /// While a backup takes a cut, proposals stay in their queues.
     var holdsProposals = false
+    var hasDeferralTimer: Bool = false
     var bases: [ShardID: BaseOnDisk] = [:]
     var disk: DiskHealth
 
@@ -170,6 +171,7 @@ package final class ReplicationHost: @unchecked Sendable {
             self.witness?.becameLeader(of: replica.shard, in: term)
         } else {
             replica.answerAllAwaiting()
+            replica.releaseDeferred()
             self.snapshots.stoppedLeading(replica)
         }
         self.observer?.leaderChanged(replica.shard, leader: leader?.node)

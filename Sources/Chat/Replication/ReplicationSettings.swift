@@ -26,6 +26,8 @@ package struct ReplicationSettings: Sendable {
     package var projectionBytesMax = 4 << 20
     /// Rows of all shards that may wait before proposals are refused as overloaded.
     package var projectionBacklogRowsMax = 200_000
+    /// How long a leader holds a command that may wait.
+    package var deferralMillisecondsMax: Int64 = 250
     /// Proposals of one shard that wait for their commit.
     package var pendingProposalsMax = 16_384
     /// Parts of searches, one for each shard, that wait for a thread: some hundred milliseconds of work. More are refused.

@@ -1,4 +1,4 @@
-/// How long a shard's messages, read markers and drafts wait for their transaction. Times are in milliseconds.
+/// How long a shard's everyday rows wait for their transaction. Times are in milliseconds.
 ///
 /// A transaction writes several pages however few rows it has, and a step of the search index follows it. The rows are
 /// durable in the log meanwhile, and a read that needs them has them written at once.

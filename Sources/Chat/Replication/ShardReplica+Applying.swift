@@ -57,6 +57,7 @@ extension ShardReplica {
         let host = self.host
         let witness = host.witness
         var bytes = 0
+        let historyBefore = self.historyIndex
         // Out of this object while it is used, so that each access to it needs no check.
         var applying = Applying(effects: ApplyEffects(), isWitnessed: witness != nil)
         swap(&applying.effects, &self.applyEffects)
@@ -95,6 +96,7 @@ extension ShardReplica {
         }
         let now = host.milliseconds
         self.markRows(at: now)
+        if self.historyIndex != historyBefore { self.sendWaitingNotices(at: now) }
         swap(&applying.effects, &self.applyEffects)
         swap(&applying.commandsRead, &host.commandsRead)
         host.didQueueRows(applying.rows)
@@ -169,11 +171,12 @@ extension ShardReplica {
                     encoded: bytes, in: command.place, at: index, into: &applying.effects)
             }
             awaitsEffects = applying.effects.outboxAdded && kind.type.awaitsEffects
-            if !kind.isOrdinary { self.pressingIndex = index }
+            if !kind.mayDelay(applying.effects.changes) { self.pressingIndex = index }
             if let step = applying.effects.scrub { host.scrubbing.applied(step, by: self) }
             // Duties may have work now, and an answer that waits has a deadline.
             if awaitsEffects || !kind.isOrdinary, self.isLeader { host.hurry() }
         }
+        if posted != nil || !applying.effects.changes.allSatisfy(\.isOutsideHistory) { self.historyIndex = index }
         if let ticket = command.ticket { self.recentOutcomes.remember(posted ?? .applied(result), of: ticket) }
         self.pendingRows.append(applying.effects.changes)
         applying.rows += applying.effects.changes.count
@@ -224,15 +227,5 @@ extension ShardReplica {
         }
         if isHeard { applying.effects.events.append(event) }
         return .applied(.message(event))
-    }
-}
-
-extension CommandKind {
-    /// Messages, read markers and drafts: most of what a cluster logs. They take no right away and start no duty.
-    fileprivate var isOrdinary: Bool {
-        switch self {
-        case .postMessage, .postRichMessage, .readChannel, .readThread, .putDraft, .removeDraft, .noteOutcomes: true
-        default: false
-        }
     }
 }

@@ -10,6 +10,8 @@ struct ShardFeeds {
     var channels: [ChannelID: [Listener]] = [:]
     /// The nodes that get every notice, with its position.
     var followers: Set<NodeID> = []
+    /// When the last notice was sent, if it may still wait in the followers' queues.
+    var noticesWaitSince: UInt64?
     /// Before data version 6, other nodes watch single users instead.
     var users: [UserID: Set<NodeID>] = [:]
     /// Tells a catch-up that was overtaken by a newer subscription.

@@ -109,6 +109,7 @@ extension ShardReplica {
         self.appliedIndex = projection.appliedIndex
         self.machine.incarnation = self.configurations.incarnation(at: self.appliedIndex)
         self.projectedIndex = projection.appliedIndex
+        self.historyIndex = projection.appliedIndex
         self.deferredThrough = max(self.deferredThrough, self.appliedIndex)
         self.retention.restart(
             at: self.appliedIndex, nodeBytes: self.host.disk.logBytes, milliseconds: self.host.milliseconds)

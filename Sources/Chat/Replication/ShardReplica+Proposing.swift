@@ -7,7 +7,8 @@ import Raft
 
 extension ShardReplica {
     func propose(
-        _ proposed: consuming ProposedCommand, ticket: Ticket?, _ complete: @escaping (ProposeOutcome) -> Void
+        _ proposed: consuming ProposedCommand, ticket: Ticket?, mayWait: Bool = false,
+        _ complete: @escaping (ProposeOutcome) -> Void
     ) {
         guard self.isLeader else { return complete(.notLeader(self.leaderNode)) }
         let host = self.host
@@ -20,8 +21,10 @@ extension ShardReplica {
             return complete(.overloaded)
         }
         self.proposalsWaiting += 1
-        self.queuedProposals.append(QueuedProposal(proposed, ticket: ticket, complete: complete))
-        host.markDirty(self)
+        let proposal = QueuedProposal(proposed, ticket: ticket, complete: complete)
+        proposal.isDeferred = mayWait && self.mayDeferProposal
+        self.queuedProposals.append(proposal)
+        if proposal.isDeferred { host.releaseDeferredLater() } else { host.markDirty(self) }
     }
 
     /// Hands the core what was queued in this turn, posts that follow each other as one entry.

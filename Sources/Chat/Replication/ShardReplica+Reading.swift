@@ -67,7 +67,7 @@ extension ShardReplica {
             if self.damage?.isWritable == false { return answer() }
             // Rows that find no room may wait for long. Messages that have theirs are shown to who asks for no more.
             if mayBePast, self.host.diskState == .full, request.isOfMessages { return answer() }
-            self.whenProjected(self.appliedIndex, orElse: { read.complete(.notLeader(nil)) }, answer)
+            self.whenProjected(self.historyIndex, orElse: { read.complete(.notLeader(nil)) }, answer)
         }
     }
 
@@ -77,7 +77,7 @@ extension ShardReplica {
         search.step = read.search?.step ?? .everything
         let request = search
         let ticket: SearchTicket? = read.search?.ticket
-        self.whenProjected(self.appliedIndex, orElse: { read.complete(.notLeader(nil)) }) { [self] in
+        self.whenProjected(self.historyIndex, orElse: { read.complete(.notLeader(nil)) }) { [self] in
             let projection = self.projection
             self.host.search(
                 in: self, ticket,

@@ -111,8 +111,10 @@ final class ShardReplica {
     // Rows on their way to the projection.
     var pendingRows = QueuedRows()
     var rowMarks: Deque<RowMark> = []
-    /// The last entry that is not a message or a read marker. A restart should find it in the projection.
+    /// The last entry whose rows may not wait. A restart should find it in the projection.
     var pressingIndex = LogIndex.zero
+    /// The last entry with a row that a read of the projection may need.
+    var historyIndex: LogIndex = .zero
     var isProjecting = false
     var isIndexing = false
     var projectionWaiters: [ProjectionWaiter] = []
@@ -139,6 +141,8 @@ final class ShardReplica {
         let complete: (ProposeOutcome) -> Void
         /// The history that it needs is in memory.
         var isScreened: Bool = false
+        /// It starts no round of its own.
+        var isDeferred: Bool = false
 
         init(_ proposed: ProposedCommand, ticket: Ticket?, complete: @escaping (ProposeOutcome) -> Void) {
             self.proposed = proposed
@@ -315,7 +319,7 @@ final class ShardReplica {
 
     /// Hands what was queued in this turn to the core: one batch of proposals, one round of reads.
     func flush() {
-        if !self.queuedProposals.isEmpty, !self.host.holdsProposals { self.proposeQueued() }
+        if self.hasDueProposals, !self.host.holdsProposals { self.proposeQueued() }
         let reads = self.queuedReads
         self.queuedReads.removeAll(keepingCapacity: true)
         for read in reads {

@@ -18,9 +18,10 @@ struct CommitMeter {
     }
 
     /// A refusal by the shard's rules is a result like any other: the cluster did its job.
-    func record(_ result: Result<CommandResult, ServiceError>, after elapsed: TimeAmount) {
+    /// `elapsed` is nil for a command that was allowed to wait: its time would look like a slow disk.
+    func record(_ result: Result<CommandResult, ServiceError>, after elapsed: TimeAmount?) {
         guard case .success = result else { return self.recordFailure() }
-        self.seconds.record(nanoseconds: UInt64(clamping: elapsed.nanoseconds))
+        if let elapsed { self.seconds.record(nanoseconds: UInt64(clamping: elapsed.nanoseconds)) }
     }
 
     func recordFailure() { self.failures.increment() }

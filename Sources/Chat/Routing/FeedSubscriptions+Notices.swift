@@ -36,13 +36,13 @@ extension FeedSubscriptions {
     }
 
     /// Only the source goes on sending afterwards.
-    func askForNotices(of shard: ShardID, at node: NodeID) {
+    func askForNotices(of shard: ShardID, at node: NodeID, mayWait: Bool = false) {
         let position = self.skipsMissedNotices ? nil : self[shard].cursor.position
         let follows = self[shard].source == node
         if node == self.nodeID {
             self.host.sendNotices(of: shard, after: position, to: node, follows: follows)
         } else if self.host.sendsLoggedNotices {
-            self.tell(node, .notices(shard, after: position, follows: follows))
+            self.tell(node, .notices(shard, after: position, follows: follows), mayWait: mayWait)
         }
     }
 
@@ -52,11 +52,13 @@ extension FeedSubscriptions {
         let source = self[shard].source
         let needsHelp = source == nil || self[shard].progress.applied == nil || self[shard].cursor.isStalled
         let polls = needsHelp || !self.isIdle
-        if let source, polls || self[shard].progress.isBehind { self.askForNotices(of: shard, at: source) }
+        if let source, polls || self[shard].progress.isBehind {
+            self.askForNotices(of: shard, at: source, mayWait: !needsHelp)
+        }
         guard polls else { return }
         let others = self.otherReplicas(of: shard)
         for (index, node) in others.enumerated() where needsHelp || UInt64(index) == round % UInt64(others.count) {
-            self.askForNotices(of: shard, at: node)
+            self.askForNotices(of: shard, at: node, mayWait: !needsHelp)
         }
     }
 

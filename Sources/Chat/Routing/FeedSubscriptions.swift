@@ -45,6 +45,8 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
     /// The channels and users of all shards.
     private var interestCount = 0
     private var outgoing: [NodeID: [InterestChange]] = [:]
+    /// The nodes for which `outgoing` has more than polls and renewals.
+    private var urgent: Set<NodeID> = []
     private let sinkBox = Mutex<(any FeedSink)?>(nil)
 
     private var loop: any EventLoop { self.host.loop }
@@ -124,16 +126,20 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
         self.host.unsubscribe(source, from: channel, in: self.shard(of: channel))
     }
 
-    func tell(_ node: NodeID, _ change: InterestChange) {
+    func tell(_ node: NodeID, _ change: InterestChange, mayWait: Bool = false) {
+        if !mayWait { self.urgent.insert(node) }
         self.outgoing[node, default: []].append(change)
         self.host.scheduleFlush()
     }
 
     func flush() {
         guard !self.outgoing.isEmpty else { return }
-        let outgoing = self.outgoing
+        let (outgoing, urgent) = (self.outgoing, self.urgent)
+        self.urgent = []
         self.outgoing.removeAll(keepingCapacity: true)
-        for (node, changes) in outgoing.sorted(by: { $0.key < $1.key }) { self.links.send(changes, to: node) }
+        for (node, changes) in outgoing.sorted(by: { $0.key < $1.key }) {
+            self.links.send(changes, to: node, mayWait: !urgent.contains(node))
+        }
     }
 
     /// Says again what is wanted of other nodes: a tenth of the shards each second, and only channels in which nothing
@@ -144,10 +150,12 @@ package final class FeedSubscriptions: FeedSource, @unchecked Sendable {
             guard let source = self[shard].source, source != self.nodeID else { continue }
             for (channel, state) in self[shard].channels.sorted(by: { $0.key < $1.key }) {
                 self[shard].channels[channel]?.renewedSeq = state.seq
-                if state.renewedSeq == state.seq { self.tell(source, .subscribe(channel, after: state.seq)) }
+                if state.renewedSeq == state.seq {
+                    self.tell(source, .subscribe(channel, after: state.seq), mayWait: true)
+                }
             }
             guard self[shard].watchesUsers else { continue }
-            for user in self[shard].users.sorted() { self.tell(source, .watch(user)) }
+            for user in self[shard].users.sorted() { self.tell(source, .watch(user), mayWait: true) }
         }
     }
 

@@ -42,18 +42,20 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
     package func send(_ message: SWIMMessage, to node: NodeID) {
         _ = self.system.post(.gossip, to: node, message)
     }
-    package func deliver(_ items: [FeedItem], to node: NodeID) {
+    package func deliver(_ items: [FeedItem], to node: NodeID, mayWait: Bool) {
         let from = self.system.node
-        self.post(.connectionDeliver, .connection, items, to: node) { FeedBatch(from: from, items: $0) }
+        self.post(.connectionDeliver, .connection, items, to: node, mayWait: mayWait) {
+            FeedBatch(from: from, items: $0)
+        }
     }
     package func send(_ batch: CommandBatch, to node: NodeID) {
         self.post(.routingSubmit, .routing, batch.commands, to: node) { CommandBatch(from: batch.from, commands: $0) }
     }
-    package func send(_ batch: ResultBatch, to node: NodeID) {
+    package func send(_ batch: ResultBatch, to node: NodeID, afterFeeds: Bool) {
         // A few results share the write of the commit notice, and reach the router without a change of threads.
         let bytes = batch.encoded
         let address = ActorAddress(node: node, kind: .routing)
-        if bytes.count <= Self.controlBytesMax,
+        if !afterFeeds, bytes.count <= Self.controlBytesMax,
             self.system.post(.routingResults, to: address, bytes: bytes, on: .control) == .queued
         {
             return
@@ -62,15 +64,23 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
             ResultBatch(from: batch.from, results: $0)
         }
     }
-    package func send(_ changes: [InterestChange], to node: NodeID) {
+    package func send(_ changes: [InterestChange], to node: NodeID, mayWait: Bool) {
         let from = self.system.node
-        self.post(.connectionInterest, .connection, changes, to: node) { InterestBatch(from: from, changes: $0) }
+        self.post(.connectionInterest, .connection, changes, to: node, mayWait: mayWait) {
+            InterestBatch(from: from, changes: $0)
+        }
     }
 
     package var carriesPresence: Bool { true }
-    package func send(_ batch: PresenceReportBatch, to node: NodeID) { self.post(.presenceReport, batch, to: node) }
-    package func send(_ batch: PresenceWatchBatch, to node: NodeID) { self.post(.presenceWatch, batch, to: node) }
-    package func send(_ batch: PresenceUpdateBatch, to node: NodeID) { self.post(.presenceUpdate, batch, to: node) }
+    package func send(_ batch: PresenceReportBatch, to node: NodeID, mayWait: Bool) {
+        self.post(.presenceReport, batch, to: node, mayWait: mayWait)
+    }
+    package func send(_ batch: PresenceWatchBatch, to node: NodeID, mayWait: Bool) {
+        self.post(.presenceWatch, batch, to: node, mayWait: mayWait)
+    }
+    package func send(_ batch: PresenceUpdateBatch, to node: NodeID, mayWait: Bool) {
+        self.post(.presenceUpdate, batch, to: node, mayWait: mayWait)
+    }
     package func send(_ batch: TypingBatch, to node: NodeID) { self.post(.ephemeralTyping, batch, to: node) }
     package func send(_ mail: SignalMail, to node: NodeID) { self.post(.liveSignal, mail, to: node) }
 
@@ -87,8 +97,9 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
         }
     }
 
-    private func post(_ target: CallTarget, _ batch: some Wire, to node: NodeID) {
-        _ = self.system.post(target, to: ActorAddress(node: node, kind: .presence), bytes: batch.encoded)
+    private func post(_ target: CallTarget, _ batch: some Wire, to node: NodeID, mayWait: Bool = false) {
+        _ = self.system.post(
+            target, to: ActorAddress(node: node, kind: .presence), bytes: batch.encoded, mayWait: mayWait)
     }
 
     package func ask(
@@ -103,11 +114,11 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
     /// fit. A single item always does, since a command's bytes are bounded far below a frame.
     private func post<Item, Batch: Wire>(
         _ target: CallTarget, _ kind: ActorKind, _ items: [Item], encoded: [UInt8]? = nil, to node: NodeID,
-        _ batch: ([Item]) -> Batch
+        mayWait: Bool = false, _ batch: ([Item]) -> Batch
     ) {
         let bytes = encoded ?? batch(items).encoded
         guard bytes.count > Self.batchBytesMax, items.count > 1 else {
-            _ = self.system.post(target, to: ActorAddress(node: node, kind: kind), bytes: bytes)
+            _ = self.system.post(target, to: ActorAddress(node: node, kind: kind), bytes: bytes, mayWait: mayWait)
             return
         }
         let half = items.count / 2

@@ -19,6 +19,10 @@ private struct PresenceMail {
     var states: [NodeID: [PresenceState]] = [:]
     var renewed: [NodeID: Set<ShardID>] = [:]
     var typing: [TypingNote] = []
+    /// The nodes that get more than renewals.
+    var urgent: Set<NodeID> = []
+
+    func mayWait(_ node: NodeID) -> Bool { !self.urgent.contains(node) }
 
     var isEmpty: Bool {
         self.reports.isEmpty && self.watched.isEmpty && self.unwatched.isEmpty && self.states.isEmpty
@@ -78,7 +82,7 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
     }
 
     package func watchPresence(of user: UserID) { self.loop.execute { self.step(.watch(user)) } }
-    package func unwatchPresence(of user: UserID) { self.loop.execute { self.step(.unwatch(user)) } }
+    package func unwatchPresence(of user: UserID) { self.loop.execute { self.step(.unwatch(user), mayWait: true) } }
 
     package func tell(_ note: TypingNote) {
         self.sink?.receive(typing: [note])
@@ -107,6 +111,21 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
             for state in await self.ask(about: part, reporting: nil).states { found[state.user] = state }
         }
         return users.map { found[$0] ?? PresenceState(user: $0, status: .offline, until: nil) }
+    }
+
+    package func states(ofWatched users: [UserID], completion: @escaping @Sendable ([PresenceState]) -> Void) async {
+        let lookup = self.loop.submit { () -> [PresenceState] in
+            let known = users.compactMap { self.board.lastKnown($0) }
+            if known.count == users.count { completion(known) }
+            return known
+        }
+        // The loop fails only when the node stops.
+        guard let known = try? await lookup.get() else { return completion([]) }
+        guard known.count < users.count else { return }
+        let asked = await self.states(of: Set(users).subtracting(known.map(\.user)).sorted())
+        let found = Dictionary((known + asked).map { ($0.user, $0) }) { first, _ in first }
+        // The board may have heard of a change meanwhile.
+        self.loop.execute { completion(users.compactMap { self.board.lastKnown($0) ?? found[$0] }) }
     }
 
     /// Asks the leaders of these people's shards, again while one does not answer, for two seconds. Of whom nobody can
@@ -160,7 +179,8 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
     package func received(_ batch: PresenceWatchBatch) {
         self.loop.executeHere {
             self.step(.unwatched(batch.from, batch.unwatched))
-            self.step(.watched(batch.from, batch.watched))
+            let isRenewal = batch.watched.allSatisfy { self.table.isWatched($0, by: batch.from) }
+            self.step(.watched(batch.from, batch.watched), mayWait: isRenewal)
         }
     }
 
@@ -216,7 +236,7 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         return (here, others)
     }
 
-    private func step(_ input: PresenceBoard.Input) {
+    private func step(_ input: PresenceBoard.Input, mayWait: Bool = false) {
         guard self.links.carriesPresence else { return }
         var effects: [PresenceBoard.Effect] = []
         self.board.step(input, at: self.moment, into: &effects)
@@ -224,11 +244,17 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         for effect in effects {
             switch effect {
             case .report(let report):
-                self.route(report.user, .reported(self.nodeID, [report])) { $0.reports[$1, default: []].append(report) }
+                self.route(report.user, .reported(self.nodeID, [report]), mayWait: mayWait) {
+                    $0.reports[$1, default: []].append(report)
+                }
             case .watch(let user):
-                self.route(user, .watched(self.nodeID, [user])) { $0.watched[$1, default: []].append(user) }
+                self.route(user, .watched(self.nodeID, [user]), mayWait: mayWait) {
+                    $0.watched[$1, default: []].append(user)
+                }
             case .unwatch(let user):
-                self.route(user, .unwatched(self.nodeID, [user])) { $0.unwatched[$1, default: []].append(user) }
+                self.route(user, .unwatched(self.nodeID, [user]), mayWait: mayWait) {
+                    $0.unwatched[$1, default: []].append(user)
+                }
             case .changed(let state): changed.append(state)
             }
         }
@@ -238,15 +264,16 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
     /// To the leader of the person's shard: here, by mail, or not at all while nobody is known to lead; whoever begins to
     /// lead asks for everything.
     private func route(
-        _ user: UserID, _ here: PresenceTable.Input, _ elsewhere: (inout PresenceMail, NodeID) -> Void
+        _ user: UserID, _ here: PresenceTable.Input, mayWait: Bool, _ elsewhere: (inout PresenceMail, NodeID) -> Void
     ) {
         guard let leader = self.leaders.leader(of: self.shardMap.shard(of: .user(user))) else { return }
         guard leader != self.nodeID else { return self.step(here) }
         elsewhere(&self.mail, leader)
+        if !mayWait { self.mail.urgent.insert(leader) }
         self.host.scheduleFlush()
     }
 
-    private func step(_ input: PresenceTable.Input) {
+    private func step(_ input: PresenceTable.Input, mayWait: Bool = false) {
         guard self.links.carriesPresence else { return }
         var effects: [PresenceTable.Effect] = []
         self.table.step(input, at: self.moment, choices: self.choice, into: &effects)
@@ -257,6 +284,7 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
                 here.append(state)
             } else {
                 self.mail.states[node, default: []].append(state)
+                if !mayWait { self.mail.urgent.insert(node) }
             }
         }
         if !self.mail.states.isEmpty { self.host.scheduleFlush() }
@@ -313,7 +341,7 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         guard self.links.carriesPresence else { return }
         self.step(PresenceTable.Input.tick)
         guard isSecond else { return }
-        self.step(PresenceBoard.Input.tick)
+        self.step(PresenceBoard.Input.tick, mayWait: true)
         self.liveRelay.tick()
         let now = self.loop.now
         if self.host.shardsWithoutLeader == 0 { self.ledAt = now }
@@ -332,27 +360,34 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         self.mail = PresenceMail()
         for (node, reports) in mail.reports.sorted(by: { $0.key < $1.key }) {
             for part in slices(reports) {
-                self.links.send(PresenceReportBatch(from: self.nodeID, reports: part), to: node)
+                self.links.send(
+                    PresenceReportBatch(from: self.nodeID, reports: part), to: node, mayWait: mail.mayWait(node))
             }
         }
         for (node, users) in mail.unwatched.sorted(by: { $0.key < $1.key }) {
             for part in slices(users) {
-                self.links.send(PresenceWatchBatch(from: self.nodeID, watched: [], unwatched: part), to: node)
+                self.links.send(
+                    PresenceWatchBatch(from: self.nodeID, watched: [], unwatched: part), to: node,
+                    mayWait: mail.mayWait(node))
             }
         }
         for (node, users) in mail.watched.sorted(by: { $0.key < $1.key }) {
             for part in slices(users) {
-                self.links.send(PresenceWatchBatch(from: self.nodeID, watched: part, unwatched: []), to: node)
+                self.links.send(
+                    PresenceWatchBatch(from: self.nodeID, watched: part, unwatched: []), to: node,
+                    mayWait: mail.mayWait(node))
             }
         }
         for (node, states) in mail.states.sorted(by: { $0.key < $1.key }) {
             for part in slices(states) {
-                self.links.send(PresenceUpdateBatch(from: self.nodeID, states: part, renewed: []), to: node)
+                self.links.send(
+                    PresenceUpdateBatch(from: self.nodeID, states: part, renewed: []), to: node,
+                    mayWait: mail.mayWait(node))
             }
         }
         for (node, shards) in mail.renewed.sorted(by: { $0.key < $1.key }) {
             self.links.send(
-                PresenceUpdateBatch(from: self.nodeID, states: [], renewed: shards.sorted()), to: node)
+                PresenceUpdateBatch(from: self.nodeID, states: [], renewed: shards.sorted()), to: node, mayWait: false)
         }
         guard !mail.typing.isEmpty else { return }
         for node in self.connected.sorted() {

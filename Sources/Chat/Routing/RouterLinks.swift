@@ -5,12 +5,15 @@ import Presence
 import Replication
 
 /// How the router reaches other nodes. All calls come on the host's loop; none of them blocks.
+///
+/// See `PeerLink` for `mayWait`.
 package protocol RouterLinks: Sendable {
     func isConnected(_ node: NodeID) -> Bool
     func send(_ batch: CommandBatch, to node: NodeID)
-    func send(_ batch: ResultBatch, to node: NodeID)
-    func send(_ changes: [InterestChange], to node: NodeID)
-    func deliver(_ items: [FeedItem], to node: NodeID)
+    /// With `afterFeeds`, the results take the feed items along that wait for this node.
+    func send(_ batch: ResultBatch, to node: NodeID, afterFeeds: Bool)
+    func send(_ changes: [InterestChange], to node: NodeID, mayWait: Bool)
+    func deliver(_ items: [FeedItem], to node: NodeID, mayWait: Bool)
     /// `completion` runs once, on any thread; `.unavailable` when the node does not answer in time.
     func read(
         _ request: ReadRequest, at node: NodeID, completion: @escaping @Sendable (ReadReply) -> Void)
@@ -40,9 +43,9 @@ package protocol RouterLinks: Sendable {
 
     /// Whether there is anybody to tell of presence and typing.
     var carriesPresence: Bool { get }
-    func send(_ batch: PresenceReportBatch, to node: NodeID)
-    func send(_ batch: PresenceWatchBatch, to node: NodeID)
-    func send(_ batch: PresenceUpdateBatch, to node: NodeID)
+    func send(_ batch: PresenceReportBatch, to node: NodeID, mayWait: Bool)
+    func send(_ batch: PresenceWatchBatch, to node: NodeID, mayWait: Bool)
+    func send(_ batch: PresenceUpdateBatch, to node: NodeID, mayWait: Bool)
     func send(_ batch: TypingBatch, to node: NodeID)
     /// `completion` runs once, on any thread; nil when the node does not answer in time.
     func ask(
@@ -56,9 +59,9 @@ package protocol RouterLinks: Sendable {
 /// Links that carry no presence: nobody is told anything, and nothing is sent on that account.
 extension RouterLinks {
     package var carriesPresence: Bool { false }
-    package func send(_ batch: PresenceReportBatch, to node: NodeID) {}
-    package func send(_ batch: PresenceWatchBatch, to node: NodeID) {}
-    package func send(_ batch: PresenceUpdateBatch, to node: NodeID) {}
+    package func send(_ batch: PresenceReportBatch, to node: NodeID, mayWait: Bool) {}
+    package func send(_ batch: PresenceWatchBatch, to node: NodeID, mayWait: Bool) {}
+    package func send(_ batch: PresenceUpdateBatch, to node: NodeID, mayWait: Bool) {}
     package func send(_ batch: TypingBatch, to node: NodeID) {}
     package func send(_ mail: SignalMail, to node: NodeID) {}
     package func ask(_ request: SeatRequest, at node: NodeID, completion: @escaping @Sendable (SeatReply?) -> Void) {

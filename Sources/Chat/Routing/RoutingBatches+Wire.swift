@@ -10,6 +10,9 @@ extension CommandBatch: Wire {
         writer.write(self.from)
         writer.writeCount(self.commands.count)
         for place in self.commands.indices { self.commands[place].encode(into: &writer) }
+        // Without these flags, the batch has the form that earlier releases read.
+        guard self.commands.indices.contains(where: { self.commands[$0].mayWait }) else { return }
+        for place in self.commands.indices { writer.write(self.commands[place].mayWait) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
         let sender: NodeID = try reader.read()
@@ -17,6 +20,7 @@ extension CommandBatch: Wire {
         var commands: [Item] = []
         commands.reserveCapacity(count)
         for _ in 0..<count { commands.append(try Item(of: sender, from: &reader)) }
+        if !reader.isAtEnd { for place in 0..<count { commands[place].mayWait = try reader.read(Bool.self) } }
         self.init(from: sender, commands: commands)
     }
 

@@ -24,6 +24,8 @@ package struct CommandBatch: Sendable {
         /// Of the batch's sender. nil before data version 6.
         package let ticket: Ticket?
         package let form: Form
+        /// The leader may hold it for a moment. Since data version 7.
+        package var mayWait: Bool = false
 
         package init(request: UInt64, shard: ShardID, ticket: Ticket? = nil, command: any Command) {
             self.init(request: request, shard: shard, ticket: ticket, form: .command(command))

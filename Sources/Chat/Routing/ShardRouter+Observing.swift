@@ -57,7 +57,9 @@ extension ShardRouter: ReplicationObserver {
             let batches = self.outgoingResults
             self.outgoingResults.removeAll(keepingCapacity: true)
             for (node, items) in batches.sorted(by: { $0.key < $1.key }) {
-                self.links.send(ResultBatch(from: self.nodeID, results: items), to: node)
+                self.links.send(
+                    ResultBatch(from: self.nodeID, results: items), to: node,
+                    afterFeeds: self.host.hasWaitingFeeds(for: node))
             }
         }
         self.subscriptions.flush()
@@ -87,7 +89,7 @@ extension ShardRouter: ReplicationObserver {
         self.ticks / interval != (self.ticks - self.ticksPassed) / interval
     }
 
-    package var isAtRest: Bool { self.pending.isEmpty && self.presences.isAtRest }
+    package var isAtRest: Bool { self.pending.values.allSatisfy(\.isUnhurried) && self.presences.isAtRest }
 
     /// Deadlines, lost frames, and a new try for what found no leader.
     private func sweep(_ now: NIODeadline) {

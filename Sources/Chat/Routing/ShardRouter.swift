@@ -70,7 +70,7 @@ package final class ShardRouter: @unchecked Sendable {
     package var onRegistry: ((NodeRegistry) -> Void)?
 
     struct Inbox {
-        var commands: [(any Command, Completion)] = []
+        var commands: [(any Command, mayWait: Bool, Completion)] = []
         var isScheduled = false
     }
     package typealias Completion = @Sendable (Result<CommandResult, ServiceError>) -> Void
@@ -80,6 +80,7 @@ package final class ShardRouter: @unchecked Sendable {
         let command: any Command
         let complete: Completion
         let deadline: NIODeadline
+        let mayWait: Bool
         var state: State
         /// nil before data version 6.
         var stub: TicketBook.Stub?
@@ -90,6 +91,8 @@ package final class ShardRouter: @unchecked Sendable {
         var mayBeApplied: Bool { self.isUncertain || self.state != .parked }
         /// Counts routings, so that the answer to an earlier one is told from that to the last.
         var attempt: UInt32 = 0
+        /// The leader may be holding it. A command that is sent again has waited enough.
+        var isUnhurried: Bool { self.mayWait && self.attempt == 1 && self.state != .parked }
 
         enum State: Equatable {
             case parked
@@ -132,8 +135,12 @@ package final class ShardRouter: @unchecked Sendable {
     // MARK: Any thread
 
     package func perform(_ command: any Command, completion: @escaping Completion) {
+        self.perform(command, mayWait: false, completion: completion)
+    }
+
+    package func perform(_ command: any Command, mayWait: Bool, completion: @escaping Completion) {
         let isFirst = self.inbox.withLock { inbox in
-            inbox.commands.append((command, completion))
+            inbox.commands.append((command, mayWait, completion))
             defer { inbox.isScheduled = true }
             return !inbox.isScheduled
         }
@@ -160,7 +167,7 @@ package final class ShardRouter: @unchecked Sendable {
             return commands
         }
         let deadline = self.loop.now + self.settings.commandDeadline
-        for (command, completion) in commands { self.begin(command, deadline, completion) }
+        for (command, mayWait, completion) in commands { self.begin(command, deadline, mayWait: mayWait, completion) }
     }
 
     /// On the loop: nothing that waits is ever answered, as if the process were gone.
@@ -171,7 +178,9 @@ package final class ShardRouter: @unchecked Sendable {
     }
 
     /// On the loop: starts one command on its way.
-    func begin(_ command: any Command, _ deadline: NIODeadline, _ completion: @escaping Completion) {
+    func begin(
+        _ command: any Command, _ deadline: NIODeadline, mayWait: Bool = false, _ completion: @escaping Completion
+    ) {
         guard self.pending.count < self.settings.pendingMax else {
             self.meter.recordFailure()
             return completion(.failure(.overloaded))
@@ -192,7 +201,8 @@ package final class ShardRouter: @unchecked Sendable {
         var command: any Command = hasTickets ? command : self.recognisable(command, by: self.requests)
         if let app { command = ActViaApp(named: app, command) }
         self.pending[self.requests] = PendingCommand(
-            shard: shard, command: command, complete: completion, deadline: deadline, state: .parked, stub: stub)
+            shard: shard, command: command, complete: completion, deadline: deadline, mayWait: mayWait, state: .parked,
+            stub: stub)
         self.route(self.requests)
     }
 
@@ -235,7 +245,9 @@ package final class ShardRouter: @unchecked Sendable {
             entry.state = .proposed
             self.pending[request] = entry
             let logged = self.logged(entry.command, at: self.settings.now())
-            self.host.propose(shard, .command(logged), ticket: ticket) { self.answered(request, attempt, $0) }
+            self.host.propose(shard, .command(logged), ticket: ticket, mayWait: entry.isUnhurried) {
+                self.answered(request, attempt, $0)
+            }
             return
         }
         guard let leader = self.leaders.leader(of: shard), leader != self.nodeID, self.links.isConnected(leader) else {
@@ -244,8 +256,9 @@ package final class ShardRouter: @unchecked Sendable {
         }
         entry.state = .forwarded(leader, since: self.loop.now)
         self.pending[request] = entry
-        self.outgoingCommands[leader, default: []].append(
-            CommandBatch.Item(request: request, shard: shard, ticket: ticket, command: entry.command))
+        var item = CommandBatch.Item(request: request, shard: shard, ticket: ticket, command: entry.command)
+        item.mayWait = entry.isUnhurried && self.activeVersion >= .seventh
+        self.outgoingCommands[leader, default: []].append(item)
         self.host.scheduleFlush()
     }
 
@@ -313,7 +326,8 @@ package final class ShardRouter: @unchecked Sendable {
     func finish(_ request: UInt64, _ result: Result<CommandResult, ServiceError>) {
         guard let entry = self.pending.removeValue(forKey: request) else { return }
         if let stub = entry.stub { self.ticketBooks[Int(entry.shard.rawValue)].settle(stub) }
-        self.meter.record(result, after: self.loop.now - (entry.deadline - self.settings.commandDeadline))
+        let elapsed = self.loop.now - (entry.deadline - self.settings.commandDeadline)
+        self.meter.record(result, after: entry.mayWait ? nil : elapsed)
         entry.complete(result)
     }
 
@@ -354,7 +368,8 @@ package final class ShardRouter: @unchecked Sendable {
                     }
                     proposed = .command(self.logged(command, at: now))
                 }
-                self.host.propose(shard, proposed, ticket: batch.commands[place].ticket) { outcome in
+                let (ticket, mayWait) = (batch.commands[place].ticket, batch.commands[place].mayWait)
+                self.host.propose(shard, proposed, ticket: ticket, mayWait: mayWait) { outcome in
                     guard let outcome = ForwardedOutcome(outcome) else { return }
                     self.outgoingResults[node, default: []].append(
                         ResultBatch.Item(request: request, outcome: outcome))

@@ -49,13 +49,17 @@ extension ClusterActorSystem {
 
     /// To an actor, with an argument that is encoded already.
     ///
-    /// - Parameter connection: in place of the target's own. Calls on different connections overtake each other.
+    /// - Parameters:
+    ///   - connection: in place of the target's own. Calls on different connections overtake each other.
+    ///   - mayWait: see `PeerLink`.
     package func post(
-        _ target: CallTarget, to address: ActorAddress, bytes: [UInt8], on connection: ConnectionKind? = nil
+        _ target: CallTarget, to address: ActorAddress, bytes: [UInt8], on connection: ConnectionKind? = nil,
+        mayWait: Bool = false
     ) -> SendVerdict {
         precondition(!target.delivery.hasAnswer, "\(target.name) has an answer: call it")
         let head = CallMessage.Head.oneWay(target: target.number, instance: address.instance)
-        return self.link.send(CallMessage.message(head, bytes), to: address.node, on: connection ?? target.connection)
+        return self.link.send(
+            CallMessage.message(head, bytes), to: address.node, on: connection ?? target.connection, mayWait: mayWait)
     }
 
     /// To a direct target, which has no actor.

@@ -98,7 +98,7 @@ private struct LoopbackLink: PeerLink {
     let network: LoopbackNetwork
     let node: NodeID
 
-    func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind) -> SendVerdict {
+    func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind, mayWait: Bool) -> SendVerdict {
         self.network.send(message, from: self.node, to: node, on: kind)
     }
 

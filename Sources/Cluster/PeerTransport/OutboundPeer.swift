@@ -45,9 +45,9 @@ final class OutboundPeer: Sendable {
 
     // MARK: Any thread
 
-    func send(_ message: [UInt8], on kind: ConnectionKind) -> SendVerdict {
+    func send(_ message: [UInt8], on kind: ConnectionKind, mayWait: Bool = false) -> SendVerdict {
         guard let connection = self.connections.withLock({ $0[kind] }) else { return .notConnected }
-        return connection.send(message)
+        return connection.send(message, mayWait: mayWait)
     }
 
     var openKinds: [ConnectionKind] { self.connections.withLock { $0.keys.sorted() } }

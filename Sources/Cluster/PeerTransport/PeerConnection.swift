@@ -13,9 +13,13 @@ final class PeerConnection: ReturnPath, Sendable {
         var spare: ByteBuffer?
         /// A drain is scheduled, or a write is under way whose completion drains again.
         var isDraining = false
+        var hasTimer: Bool = false
         var bytesInFlight = 0
         var isOpen = true
     }
+
+    /// One TLS record. Waiting for more would save nothing.
+    private static let waitingBytesMax: Int = 16 << 10
 
     private let channel: any Channel
     private let bytesMax: Int
@@ -28,20 +32,41 @@ final class PeerConnection: ReturnPath, Sendable {
         self.overflowed = overflowed
     }
 
-    func send(_ message: [UInt8]) -> SendVerdict {
+    func send(_ message: [UInt8]) -> SendVerdict { self.send(message, mayWait: false) }
+
+    /// See `PeerLink`.
+    func send(_ message: [UInt8], mayWait: Bool) -> SendVerdict {
         guard message.count <= PeerFrame.payloadBytesMax else { return .tooLarge }
+        var setsTimer = false
         let (verdict, starts): (SendVerdict, Bool) = self.outbox.withLock { outbox in
             guard outbox.isOpen else { return (.notConnected, false) }
             let bytes = outbox.buffer.readableBytes + outbox.bytesInFlight + message.count + PeerFrame.overhead
             guard bytes <= self.bytesMax else { return (.overflow, false) }
             outbox.buffer.writeFrame(.message, message)
+            if mayWait, outbox.buffer.readableBytes < Self.waitingBytesMax {
+                setsTimer = !outbox.hasTimer && !outbox.isDraining
+                if setsTimer { outbox.hasTimer = true }
+                return (.queued, false)
+            }
             let starts = !outbox.isDraining
             outbox.isDraining = true
             return (.queued, starts)
         }
         if starts { self.channel.eventLoop.execute { self.drain() } }
+        // It is never cancelled: that would wake the loop for each message that takes the waiting ones along.
+        if setsTimer {
+            self.channel.eventLoop.scheduleTask(in: .milliseconds(peerWaitMillisecondsMax)) { self.endWait() }
+        }
         if verdict == .overflow { self.overflowed() }
         return verdict
+    }
+
+    private func endWait() {
+        let starts: Bool = self.outbox.withLock { outbox in
+            defer { (outbox.hasTimer, outbox.isDraining) = (false, true) }
+            return !outbox.isDraining
+        }
+        if starts { self.drain() }
     }
 
     /// On the loop only: writes what has gathered, then again when that is in the socket.

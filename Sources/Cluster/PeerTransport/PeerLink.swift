@@ -14,11 +14,22 @@ package enum SendVerdict: Sendable, Hashable {
     case tooLarge
 }
 
+/// How long a message with `mayWait` stays in its queue if nothing follows it.
+package let peerWaitMillisecondsMax: Int64 = 250
+
 /// Sends to peers by node. Any thread.
 package protocol PeerLink: Sendable {
     /// Messages to one node on one kind of connection arrive in the order in which they were queued, until the
     /// connection breaks; then a suffix of them is lost, never one from the middle.
-    func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind) -> SendVerdict
+    ///
+    /// - Parameter mayWait: The message may stay in the queue for a moment, to share a packet with the next one.
+    func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind, mayWait: Bool) -> SendVerdict
+}
+
+extension PeerLink {
+    package func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind) -> SendVerdict {
+        self.send(message, to: node, on: kind, mayWait: false)
+    }
 }
 
 /// The way back over the connection that a message came on, whether or not this node dials the sender. Any thread.

@@ -209,7 +209,7 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
         self.state.withLock { $0.peers[node] }?.openKinds ?? []
     }
 
-    package func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind) -> SendVerdict {
+    package func send(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind, mayWait: Bool) -> SendVerdict {
         let (peer, relay): (OutboundPeer?, NodeID?) = self.state.withLock { state in
             state.silences.watch.sending(to: node)
             let relay = state.relaying.detours.sending(to: node)
@@ -217,7 +217,7 @@ package final class PeerTransport: PeerLink, PeerDialler, Sendable {
             return (state.peers[node], relay)
         }
         if let relay { return self.send(message, to: node, via: relay, on: kind) }
-        return peer?.send(message, on: kind) ?? .notConnected
+        return peer?.send(message, on: kind, mayWait: mayWait) ?? .notConnected
     }
 
     func sendDirectly(_ message: [UInt8], to node: NodeID, on kind: ConnectionKind) -> SendVerdict {

@@ -420,6 +420,9 @@ static const unsigned char web_source_state_uploads_js[] = {
 static const unsigned char web_source_state_waiting_files_js[] = {
 #embed "../../../Web/source/state/waiting-files.js"
 };
+static const unsigned char web_source_state_watches_js[] = {
+#embed "../../../Web/source/state/watches.js"
+};
 static const unsigned char web_source_state_web_address_js[] = {
 #embed "../../../Web/source/state/web-address.js"
 };
@@ -2091,6 +2094,7 @@ const struct page_file page_files[] = {
     {"source/state/upload.js", BYTES(web_source_state_upload_js)},
     {"source/state/uploads.js", BYTES(web_source_state_uploads_js)},
     {"source/state/waiting-files.js", BYTES(web_source_state_waiting_files_js)},
+    {"source/state/watches.js", BYTES(web_source_state_watches_js)},
     {"source/state/web-address.js", BYTES(web_source_state_web_address_js)},
     {"source/state/workspace.js", BYTES(web_source_state_workspace_js)},
     {"source/ui/admin/account-dialog.js", BYTES(web_source_ui_admin_account_dialog_js)},

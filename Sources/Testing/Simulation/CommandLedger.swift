@@ -92,7 +92,7 @@ extension NodeWorld {
     ) {
         let isCounted: Bool = self.swarm.countsCommands
         if isCounted { self.ledger.submitted(command, isPromised: router.directory.registry.activeVersion >= .sixth) }
-        router.perform(command) { [unowned self] result in
+        router.perform(command, mayWait: command is ReadChannel) { [unowned self] result in
             // A replica answers before its witness hears of the entry.
             self.scheduler.schedule {
                 if isCounted, let violation = self.ledger.answered(command, result) {

@@ -190,6 +190,8 @@ final class NodeNetwork: @unchecked Sendable {
 final class NodeWire: ReplicationLinks, RouterLinks, CutLinks, @unchecked Sendable {
     private unowned let world: NodeWorld
     private unowned let node: SimulatedNode
+    /// What waits for the next message on the lane of calls, by its receiver.
+    private var waiting: [NodeID: [() -> Void]] = [:]
 
     init(_ world: NodeWorld, _ node: SimulatedNode) {
         self.world = world
@@ -198,15 +200,28 @@ final class NodeWire: ReplicationLinks, RouterLinks, CutLinks, @unchecked Sendab
 
     private func send(to node: NodeID, _ lane: NodeNetwork.Lane, _ deliver: @escaping (SimulatedNode) -> Void) {
         guard let number = self.world.number(of: node), number != self.node.number else { return }
+        if lane == .calls { self.sendWaiting(to: node) }
         self.world.network.send(from: self.node.number, to: number, lane, deliver)
     }
 
     private func send(
-        _ kind: LateMessages.Kind, to node: NodeID, _ lane: NodeNetwork.Lane = .calls,
+        _ kind: LateMessages.Kind, to node: NodeID, _ lane: NodeNetwork.Lane = .calls, mayWait: Bool = false,
         _ deliver: @escaping (SimulatedNode) -> Void
     ) {
         guard let number = self.world.number(of: node), number != self.node.number else { return }
-        self.world.late.send(kind, from: self.node.number, to: number, lane, deliver)
+        let send = { [unowned self] in self.world.late.send(kind, from: self.node.number, to: number, lane, deliver) }
+        guard mayWait else {
+            if lane == .calls { self.sendWaiting(to: node) }
+            return send()
+        }
+        if self.waiting[node] == nil {
+            self.world.scheduler.schedule(after: .milliseconds(250), on: self.node.loop) { self.sendWaiting(to: node) }
+        }
+        self.waiting[node, default: []].append(send)
+    }
+
+    private func sendWaiting(to node: NodeID) {
+        for send in self.waiting.removeValue(forKey: node) ?? [] { send() }
     }
 
     /// Now and then in the binary form, since all would be slow.
@@ -236,28 +251,28 @@ final class NodeWire: ReplicationLinks, RouterLinks, CutLinks, @unchecked Sendab
         let from = self.node.id
         self.send(to: node, .bulk) { $0.host?.received(message, from: from) }
     }
-    func deliver(_ items: [FeedItem], to node: NodeID) {
+    func deliver(_ items: [FeedItem], to node: NodeID, mayWait: Bool) {
         let batch = self.passed(FeedBatch(from: self.node.id, items: items))
-        self.send(.feed, to: node) { $0.router?.subscriptions.received(batch) }
+        self.send(.feed, to: node, mayWait: mayWait) { $0.router?.subscriptions.received(batch) }
     }
     func send(_ batch: CommandBatch, to node: NodeID) {
         let batch = self.passed(batch)
         self.world.late.forwarded(batch)
         self.send(.commands, to: node) { $0.router?.received(batch) }
     }
-    func send(_ batch: ResultBatch, to node: NodeID) {
+    func send(_ batch: ResultBatch, to node: NodeID, afterFeeds: Bool) {
         let batch = self.passed(batch)
         // A node chooses by bytes. Batches are small here, and some should overtake others.
-        let lane: NodeNetwork.Lane = batch.results.count == 1 ? .control : .calls
+        let lane: NodeNetwork.Lane = batch.results.count == 1 && !afterFeeds ? .control : .calls
         let kind: LateMessages.Kind = batch.results.allSatisfy(\.outcome.isLogged) ? .results : .declines
         self.send(kind, to: node, lane) { sender in
             sender.router?.received(batch)
             sender.world.late.answered(batch, at: sender)
         }
     }
-    func send(_ changes: [InterestChange], to node: NodeID) {
+    func send(_ changes: [InterestChange], to node: NodeID, mayWait: Bool) {
         let batch = self.passed(InterestBatch(from: self.node.id, changes: changes))
-        self.send(.interest, to: node) { $0.router?.subscriptions.received(batch) }
+        self.send(.interest, to: node, mayWait: mayWait) { $0.router?.subscriptions.received(batch) }
     }
     func isConnected(_ node: NodeID) -> Bool { self.node.peers.contains(node) }
 

@@ -75,6 +75,8 @@ import Testing
         let user = UserID(high: 1, low: 2)
         #expect(
             frame(#"{"type":"presence.watch","user_ids":["\#(user)","usr_x"]}"#) == .presenceWatch([user]))
+        #expect(frame(#"{"type":"presence.watch","user_ids":[],"channel_ids":null}"#) == .presenceWatch([]))
+        #expect(frame(#"{"type":"presence.watch","user_ids":[],"channel_ids":[]}"#) == .presenceWatch([], channels: []))
     }
 
     @Test func `what is wrong with them is said`() {

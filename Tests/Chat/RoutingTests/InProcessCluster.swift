@@ -235,7 +235,7 @@ struct TableLinks: ReplicationLinks, RouterLinks {
         guard self.isConnected(self.node), let decoded = try? HostMessage(encoded: message.encoded) else { return }
         self.cluster.member(node)?.host.received(decoded, from: self.node)
     }
-    func deliver(_ items: [FeedItem], to node: NodeID) {
+    func deliver(_ items: [FeedItem], to node: NodeID, mayWait: Bool) {
         self.cluster.member(node)?.router.subscriptions.received(FeedBatch(from: self.node, items: items))
     }
     func isConnected(_ node: NodeID) -> Bool { self.cluster.member(node) != nil }
@@ -244,11 +244,11 @@ struct TableLinks: ReplicationLinks, RouterLinks {
         if self.cluster.holdsBack(decoded, to: node) { return }
         self.cluster.member(node)?.router.received(decoded)
     }
-    func send(_ batch: ResultBatch, to node: NodeID) {
+    func send(_ batch: ResultBatch, to node: NodeID, afterFeeds: Bool) {
         guard let decoded = try? ResultBatch(encoded: batch.encoded) else { return }
         self.cluster.member(node)?.router.received(decoded)
     }
-    func send(_ changes: [InterestChange], to node: NodeID) {
+    func send(_ changes: [InterestChange], to node: NodeID, mayWait: Bool) {
         self.cluster.member(node)?.router.subscriptions.received(InterestBatch(from: self.node, changes: changes))
     }
     func read(_ request: ReadRequest, at node: NodeID, completion: @escaping @Sendable (ReadReply) -> Void) {

@@ -66,11 +66,18 @@ import Testing
     @Test(
         arguments: [
             ("---", []), ("abc", []), ("ab-", ["zone_missing"]), ("aaa", ["one_zone"]), ("aab", ["two_zones"]),
-            ("abcabc", ["too_few_shards"]), ("abcaa", ["zone_unbalanced", "too_few_shards"]),
-            ("aabbcc", ["zone_violations", "too_few_shards"]),
+            ("abcabc", []), ("abcaa", ["zone_unbalanced"]),
+            ("aabbcc", ["zone_violations"]),
         ] as [(String, [String])])
     func `a layout has its warnings`(zones: String, codes: [String]) {
         #expect(Self.status(zones: zones, shards: [[0, 1, 2]]).warnings.map(\.code.rawValue) == codes)
+    }
+
+    @Test(arguments: [(12, 16, false), (12, 32, false), (13, 32, true), (24, 64, false), (25, 64, true)])
+    func `only a cluster beyond twelve nodes can have too few shards`(nodes: Int, shards: Int, warns: Bool) {
+        let status = Self.status(
+            zones: String(repeating: "-", count: nodes), shards: Array(repeating: [0, 1, 2], count: shards + 1))
+        #expect(status.warnings.map(\.code) == (warns ? [.tooFewShards] : []))
     }
 
     @Test func `stopped and large shards are named`() {

@@ -79,9 +79,9 @@ private struct NoPeers: ReplicationLinks, RouterLinks {
     func send(_ heartbeat: NodeHeartbeat, to node: NodeID) {}
     func send(_ message: HostMessage, to node: NodeID) {}
     func send(_ batch: CommandBatch, to node: NodeID) {}
-    func send(_ batch: ResultBatch, to node: NodeID) {}
-    func send(_ changes: [InterestChange], to node: NodeID) {}
-    func deliver(_ items: [FeedItem], to node: NodeID) {}
+    func send(_ batch: ResultBatch, to node: NodeID, afterFeeds: Bool) {}
+    func send(_ changes: [InterestChange], to node: NodeID, mayWait: Bool) {}
+    func deliver(_ items: [FeedItem], to node: NodeID, mayWait: Bool) {}
     func read(_ request: ReadRequest, at node: NodeID, completion: @escaping @Sendable (ReadReply) -> Void) {
         completion(.unavailable)
     }

@@ -136,6 +136,34 @@ def test_typing_is_heard_on_another_node_but_not_by_the_typist_or_who_has_left(c
     run(check())
 
 
+def test_a_socket_that_names_channels_gets_only_their_typing(cluster, ada, ben, room):
+    other, foreign = ada.channel()["id"], ada.channel(kind="private")["id"]
+    assert ben.post(f"/v1/channels/{other}/join").status_code == 204
+    for member, places in ((ada, (room, other, foreign)), (ben, (room, other))):
+        assert_within(30, lambda: all(id in member.get("/v1/users/me/channels").text for id in places), "the channels")
+
+    async def check():
+        async with connect(cluster.nodes[1]) as reader:
+            await signed_in(reader, ben.token)
+
+            async def heard(**fields):
+                assert (await ask(reader, type="presence.watch", user_ids=[], **fields))["type"] == "ok"
+                async with connect(cluster.nodes[0]) as typist:
+                    await signed_in(typist, ada.token)
+                    for place in (foreign, other, room):
+                        await ask(typist, type="typing.start", channel_id=place)
+                places = []
+                while room not in places:
+                    places.append((await frame(reader, "typing"))["channel_id"])
+                return places
+            assert await heard(channel_ids=[room, foreign, "nonsense"]) == [room]
+            assert await heard() == [other, room]
+            for wrong in (room, [room] * 1001):
+                refused = await ask(reader, type="presence.watch", user_ids=[], channel_ids=wrong)
+                assert refused["code"] == "invalid" and "channel_ids" in json.dumps(refused)
+    run(check())
+
+
 @also_timed
 def test_reading_on_one_device_is_told_to_the_others_on_other_nodes(cluster, ada, ben, speed):
     channel = ada.channel()

@@ -27,6 +27,7 @@ from roostkit.push import (
 )
 from roostkit.rest import check_problem, login, register, unique
 from roostkit.rights import add, create_bot, ok
+from roostkit.sync_sockets import frame
 from roostkit.tls import Certificate
 from websockets.sync.client import connect
 
@@ -100,7 +101,7 @@ def at_the_desktop(person):
     with connect(person.node.ws, proxy=None, max_queue=None) as socket:
         socket.send(json.dumps({"type": "auth", "token": person.token}))
         until(lambda: '"online"' in person.get("/v1/presence", params={"user_ids": person.id}).text)
-        yield
+        yield socket
     until(lambda: '"online"' not in person.get("/v1/presence", params={"user_ids": person.id}).text)
 
 
@@ -219,9 +220,12 @@ def test_the_longest_message_is_cut_between_characters(ada, room, phone, piece):
 
 
 def test_an_open_desktop_delays_the_push_and_reading_cancels_it(ada, ben, room, phone):
-    with at_the_desktop(ben):
+    with at_the_desktop(ben) as socket:
         read = ada.say(room["id"], "@ben read at the desktop")
         ok(ben.put(f"/v1/channels/{room['id']}/read", {"seq": read["seq"]}))
+        read = ada.say(room["id"], "@ben read over the socket")
+        socket.send(json.dumps({"type": "read", "ref": 1, "channel_id": room["id"], "seq": read["seq"]}))
+        assert frame(socket, "ok")["unread"] == 0
         ok(ada.delete("/v1/messages/" + ada.say(room["id"], "@ben deleted")["id"]))
         began = time.monotonic()
         edited = ada.say(room["id"], "@ben a tpyo")

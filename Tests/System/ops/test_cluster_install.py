@@ -112,7 +112,7 @@ def test_one_node_grows_to_three_and_to_six():
         # Shards may still be moving, and one that changes its voters has two in a zone for a moment.
         status = until(lambda: "survives zone" in (text := last.type(STATUS.strip() + " 2>&1")) and text, 60,
                        "'survives zone' in the status")
-        assert "17 shards spread unevenly over 6 nodes" in status, status
+        assert re.search(r"shards +18\b", status) and "unevenly" not in status, status
         assert a.complaints() == last.complaints() == []
         assert not any(machine.has_warned() for machine in cluster.nodes)
 

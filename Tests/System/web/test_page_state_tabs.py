@@ -1,7 +1,10 @@
 """Several tabs of one browser: one socket, the same log in each, one outbox."""
+import json
+
 import pytest
 from roostkit.browser import Browser
 from roostkit.rest import login, register, unique
+from roostkit.sync_sockets import socket_of
 
 pytestmark = pytest.mark.usefixtures("chromium")
 
@@ -92,6 +95,23 @@ def test_one_socket_serves_all_tabs_and_the_next_one_takes_over(cluster):
             ben.say(channel, f"wave {number}")
         page.use(1 - leader).has([f"wave {number}" for number in range(6)])
         assert page.sockets() == 1 and page.complaints() == []
+
+
+def test_each_tab_shows_who_types_in_its_channel(ada, ben):
+    places = [ada.channel()["id"] for _ in range(3)]
+    for place in places:
+        ben.post(f"/v1/channels/{place}/join")
+    with Tabs(f"{ada.node.http}/#/c/{places[2]}", ada.name) as page, socket_of(ben, ben.node) as typist:
+        def is_shown(place):
+            typist.send(json.dumps({"type": "typing.start", "ref": 1, "channel_id": place}))
+            return page.all(".channel .typing")
+
+        for index in (0, 1):
+            ada.say(places[index], f"place {index}")
+            page.use(index).go(f"#/c/{places[index]}")
+            page.has([f"place {index}"])
+        for index in (0, 1):
+            page.use(index).until(lambda index=index: is_shown(places[index]), "Ben is typing")
 
 
 @pytest.mark.parametrize("source", [

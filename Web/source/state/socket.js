@@ -11,6 +11,7 @@ import { here, learnNodes, leave, socketAddress } from "./nodes.js"
 import { accessToken, forget, isSignedIn, renew } from "./session.js"
 import { admit, moved, openSocket, relay, relayClose, resign, shareSocket, tabs } from "./tabs.js"
 import { timeouts } from "./timeouts.js"
+import { joinWatches, watches } from "./watches.js"
 
 /** What the page shows of the connection. `missed` counts events that happened while there was none, `sockets` each `ready`. */
 export const connection = { state: "connecting", missed: 0, sockets: 0, reason: null, lacksFactor: false }
@@ -66,9 +67,10 @@ function turn() {
   open()
 }
 
-/** Asks the node for something. Resolves with its `ok`, rejects with a Problem. */
-export function ask(type, fields = {}) {
+/** Asks the node for something. Resolves with its `ok`, rejects with a Problem. `tab` is set for another tab. */
+export function ask(type, fields = {}, tab = "") {
   if (connection.state !== "live") return Promise.reject(lost())
+  if (type === "presence.watch") fields = joinWatches(tab, fields)
   const ref = (lastRef += 1)
   const frame = JSON.stringify({ type, ref, ...fields })
   if (frame.length > frameMax / 3 && new Blob([frame]).size > frameMax) return Promise.reject(tooLong())
@@ -188,6 +190,7 @@ function end() {
   clearInterval(heartbeat)
   for (const { reject } of waiting.values()) reject(lost())
   waiting.clear()
+  watches.clear()
 }
 
 function closed(code, address) {

@@ -7,6 +7,7 @@ import { changed } from "./changes.js"
 import { versions } from "./client-version.js"
 import { newKey } from "./http.js"
 import { owner } from "./session.js"
+import { watches } from "./watches.js"
 
 /** `activeUntil` is how long the last report of a person in another tab holds. */
 export const tabs = { leads: true, activeUntil: 0 }
@@ -33,6 +34,7 @@ export function shareSocket(handlers) {
   name = `roost.socket.${owner()}`
   line = new BroadcastChannel(name)
   line.onmessage = ({ data }) => (data.from ? tabs.leads && serve(data) : own?.hear(data))
+  addEventListener("pagehide", ({ persisted }) => persisted || own?.close())
   tabs.leads = false
   navigator.locks.request(name, { ifAvailable: true }, (lock) => {
     if (lock) return lead()
@@ -82,7 +84,7 @@ export function resign() {
 // What the leading tab does for the others.
 
 function serve({ from, text }) {
-  if (!text) return joining.delete(from)
+  if (!text) return joining.delete(from), watches.delete(from)
   const { type, ref, ...fields } = JSON.parse(text)
   const answer = (frame) => line.postMessage({ to: from, text: JSON.stringify({ ...frame, ref }) })
   // A tab of 0.9.0 does not report its activity, so its typing and reading count as they would on a node.
@@ -93,7 +95,10 @@ function serve({ from, text }) {
   // This tab watches the link. The other one only needs to know that it is awake.
   if (type === "ping") return host.check(), answer({ type: "pong" })
   if (ref) {
-    return host.ask(type, fields).then(answer, ({ code, message }) => answer({ type: "error", code, detail: message }))
+    return host.ask(type, fields, from).then(
+      answer,
+      ({ code, message }) => answer({ type: "error", code, detail: message }),
+    )
   }
   line.postMessage({ to: from, since: versions.since }) // Somebody is awake.
   joining.set(from, fields.resume)

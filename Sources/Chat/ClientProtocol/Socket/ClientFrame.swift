@@ -77,7 +77,7 @@ package enum ClientFrame: Sendable, Hashable {
     case presenceSet(PresenceChoice)
     /// Replaces the set of those whose presence is told.
     /// `profiles`: also what they are called and look like.
-    case presenceWatch([UserID], profiles: Bool = false)
+    case presenceWatch([UserID], profiles: Bool = false, channels: [ChannelID]? = nil)
     case call(CallFrame)
 
     /// What a frame turned out to be.
@@ -233,8 +233,9 @@ package enum ClientFrame: Sendable, Hashable {
     /// Ids that are none are left out, as people are whom one does not see.
     private static func watched(_ fields: inout FieldReader) -> ClientFrame? {
         let profiles = fields.optionalFlag("profiles") ?? false
+        let channels = (fields.object["channel_ids"] ?? .null) == .null ? nil : Self.channels(&fields)
         return Self.texts("user_ids", atMost: Self.watchedMax, &fields).map {
-            .presenceWatch($0.compactMap { UserID($0) }, profiles: profiles)
+            .presenceWatch($0.compactMap { UserID($0) }, profiles: profiles, channels: channels)
         }
     }
 

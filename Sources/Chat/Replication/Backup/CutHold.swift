@@ -94,9 +94,7 @@ final class CutHold {
     private func resume() {
         self.timer?.cancel()
         self.host.holdsProposals = false
-        for case let replica? in self.host.replicas where !replica.queuedProposals.isEmpty {
-            self.host.markDirty(replica)
-        }
+        for case let replica? in self.host.replicas { replica.releaseDeferred() }
     }
 
     private func votes() -> [CutReport.Vote] {

@@ -10,8 +10,11 @@ package struct CountsRequest: Sendable {
     /// Nil if the command may move the marker.
     package init?(_ command: ReadChannel) {
         guard command.seq == 0 else { return nil }
-        self.query = GetChannel(command.channel, viewer: command.actor)
+        self.init(after: command)
     }
+
+    /// For newer counts than the result of the command has.
+    package init(after command: ReadChannel) { self.query = GetChannel(command.channel, viewer: command.actor) }
 
     /// The result and the refusals are those of the command.
     package func answer(from chat: any ChatService) async throws(ServiceError) -> ReadState {

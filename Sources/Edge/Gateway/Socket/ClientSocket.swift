@@ -97,6 +97,8 @@ final class ClientSocket: ChannelInboundHandler {
     var watched: Set<UserID> = []
     /// Whether it is told of their profiles, too.
     var watchesProfiles = false
+    /// The channels whose `typing` it gets; nil for all.
+    var typingChannels: Set<ChannelID>?
     var watchTurn: UInt64 = 0
     /// Requests that wait for this node's copy of the directory.
     var postponedCount: Int = 0

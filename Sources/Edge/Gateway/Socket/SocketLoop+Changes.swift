@@ -16,7 +16,9 @@ extension SocketLoop {
         case .typingStart(let channel): self.type(in: channel, isOver: false, ref, for: socket)
         case .typingStop(let channel): self.type(in: channel, isOver: true, ref, for: socket)
         case .presenceSet(let choice): self.choose(choice, ref, for: socket)
-        case .presenceWatch(let users, let profiles): self.watch(users, profiles: profiles, ref, for: socket)
+        case .presenceWatch(let users, let profiles, let channels):
+            socket.typingChannels = channels.map(Set.init)
+            self.watch(users, profiles: profiles, ref, for: socket)
         case .read(let channel, let seq): self.read(ReadChannel(channel, seq: seq, by: actor), ref, for: socket)
         case .delete(let message):
             let service = self.services.service
@@ -62,17 +64,36 @@ extension SocketLoop {
 
 extension SocketLoop {
     private func read(_ command: ReadChannel, _ ref: FrameRef?, for socket: ClientSocket) {
-        guard let request = CountsRequest(command) else {
-            return self.perform(command, ref, for: socket) { ServerFrame.ok(ref, read: $0) }
-        }
         let id = socket.id
+        if let request = CountsRequest(command) { return self.sendCounts(request, ref, to: id) }
+        let cursor = socket.cursor(in: command.channel)
+        self.services.service.perform(command, mayWait: true) { result in
+            self.call { loop in
+                guard let socket = loop.sockets[id] else { return }
+                do throws(ServiceError) {
+                    let state = try ReadChannel.answer(in: result)
+                    // The message that took the marker along may have overtaken its result, which does not count it.
+                    guard socket.cursor(in: command.channel) == cursor else {
+                        return loop.sendCounts(CountsRequest(after: command), ref, to: id, fallback: state)
+                    }
+                    socket.step(.answered(ServerFrame.ok(ref, read: state)))
+                } catch {
+                    socket.step(.answered(ServerFrame.error(ref, ProblemDetails().explain(Problem(error)))))
+                }
+            }
+        }
+    }
+
+    private func sendCounts(_ request: CountsRequest, _ ref: FrameRef?, to id: UInt64, fallback: ReadState? = nil) {
         let service = self.services.service
         self.services.run {
             let frame: [UInt8]
             do throws(ServiceError) {
                 frame = ServerFrame.ok(ref, read: try await request.answer(from: service))
             } catch {
-                frame = ServerFrame.error(ref, ProblemDetails().explain(Problem(error)))
+                frame =
+                    fallback.map { ServerFrame.ok(ref, read: $0) }
+                    ?? ServerFrame.error(ref, ProblemDetails().explain(Problem(error)))
             }
             self.call { $0.sockets[id]?.step(.answered(frame)) }
         }

@@ -77,19 +77,29 @@ extension SocketLoop {
         let id = socket.id
         let service = self.services.service
         self.services.run {
-            let frame: [UInt8]
             do {
                 let visible = try await PresenceChanges(service).visible(users, to: actor)
                 self.call { loop in
-                    guard let socket = loop.sockets[id], socket.isOpen, socket.watchTurn == turn else { return }
-                    socket.watchesProfiles = profiles
-                    loop.replaceWatched(Set(visible), of: socket)
+                    guard let socket = loop.sockets[id] else { return }
+                    if socket.isOpen, socket.watchTurn == turn {
+                        socket.watchesProfiles = profiles
+                        loop.replaceWatched(Set(visible), of: socket)
+                    }
+                    loop.sendStates(of: visible, ref, to: id)
                 }
-                frame = ServerFrame.ok(ref, presence: await service.presence.states(of: visible))
             } catch {
-                frame = ServerFrame.error(ref, Problem(anyOf: error))
+                let frame = ServerFrame.error(ref, Problem(anyOf: error))
+                self.call { $0.sockets[id]?.step(.answered(frame)) }
             }
-            self.call { $0.sockets[id]?.step(.answered(frame)) }
+        }
+    }
+
+    private func sendStates(of users: [UserID], _ ref: FrameRef?, to id: UInt64) {
+        let presence = self.services.service.presence
+        self.services.run {
+            await presence.states(ofWatched: users) { states in
+                self.call { $0.sockets[id]?.step(.answered(ServerFrame.ok(ref, presence: states))) }
+            }
         }
     }
 
@@ -165,15 +175,20 @@ extension SocketLoop {
         socket.step(.answered(ServerFrame.ok(ref)))
     }
 
+    func take(_ note: TypingNote) {
+        let signal = ChannelSignal(channel: note.channel, sender: note.user, frame: ServerFrame.typing(note))
+        self.take(signal) { $0.typingChannels?.contains(note.channel) ?? true }
+    }
+
     /// Best effort: who does not read just now is not told later.
-    func take(_ signal: ChannelSignal) {
+    func take(_ signal: ChannelSignal, where isWanted: @escaping (ClientSocket) -> Bool = { _ in true }) {
         guard let room = self.room(signal.channel) else { return }
         let frame = TextFrame.buffer(signal.frame)
         // A failed write ends a socket on the spot and changes the room.
         let members = Array(room.members)
         guard members.count > Room.sliceMax else {
             for member in members where member.socket.user != signal.sender && member.socket.takesEvents {
-                member.socket.deliver(frame)
+                if isWanted(member.socket) { member.socket.deliver(frame) }
             }
             return
         }
@@ -187,7 +202,7 @@ extension SocketLoop {
             else {
                 return
             }
-            socket.deliver(frame)
+            if isWanted(socket) { socket.deliver(frame) }
         }
         self.later(cost: 0) { self.largeTypingNotes -= 1 }
     }

@@ -156,8 +156,7 @@ final class SocketLoop: DeliveryLane, @unchecked Sendable {
             for id in ids { if let socket = self.sockets[id] { self.take(notice, for: socket) } }
         case .gap(let gap): self.take(gap)
         case .presence(let state): self.take(state)
-        case .typing(let note):
-            self.take(ChannelSignal(channel: note.channel, sender: note.user, frame: ServerFrame.typing(note)))
+        case .typing(let note): self.take(note)
         case .signal(let signal): self.take(signal)
         }
     }

@@ -80,8 +80,12 @@ final class NodeService: ChatService, FeedSource {
 
     func perform(_ command: any Command, completion: @escaping @Sendable (Result<CommandResult, ServiceError>) -> Void)
     {
+        self.perform(command, mayWait: false, completion: completion)
+    }
+
+    func perform(_ command: any Command, mayWait: Bool, completion: @escaping ShardRouter.Completion) {
         guard let router = self.router else { return completion(.failure(.unavailable(retryAfterSeconds: 1))) }
-        router.perform(command, completion: completion)
+        router.perform(command, mayWait: mayWait, completion: completion)
     }
 
     func ask(_ query: any Query, consistency: Consistency) async throws(ServiceError) -> QueryAnswer {
@@ -176,6 +180,9 @@ extension NodeService: PresenceSource {
         await self.people.say(choice, by: user)
     }
     func states(of users: [UserID]) async -> [PresenceState] { await self.people.states(of: users) }
+    func states(ofWatched users: [UserID], completion: @escaping @Sendable ([PresenceState]) -> Void) async {
+        await self.people.states(ofWatched: users, completion: completion)
+    }
     func watchPresence(of user: UserID) { self.people.watchPresence(of: user) }
     func unwatchPresence(of user: UserID) { self.people.unwatchPresence(of: user) }
     func tell(_ note: TypingNote) { self.people.tell(note) }

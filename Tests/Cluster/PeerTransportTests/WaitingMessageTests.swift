@@ -1,0 +1,61 @@
+import NIOCore
+import NIOEmbedded
+import Testing
+
+@testable import PeerTransport
+
+@Suite struct WaitingMessageTests {
+    private struct Line {
+        let channel = EmbeddedChannel()
+        let connection: PeerConnection
+
+        init() { self.connection = PeerConnection(channel: self.channel, bytesMax: 1 << 20) {} }
+
+        func send(_ byte: UInt8, count: Int = 1, mayWait: Bool = true) {
+            #expect(self.connection.send(Array(repeating: byte, count: count), mayWait: mayWait) == .queued)
+        }
+
+        /// The first bytes of the messages in each write.
+        func writes(after milliseconds: Int64) throws -> [[UInt8]] {
+            self.channel.embeddedEventLoop.advanceTime(by: .milliseconds(milliseconds))
+            var (writes, decoder) = ([[UInt8]](), PeerFrameDecoder())
+            while var buffer = try self.channel.readOutbound(as: ByteBuffer.self) {
+                writes.append([])
+                while let frame = try decoder.decode(buffer: &buffer) {
+                    writes[writes.count - 1].append(frame.payload[0])
+                }
+            }
+            return writes
+        }
+    }
+
+    @Test func `waiting messages leave with the next one, in their order`() throws {
+        let line = Line()
+        line.send(1)
+        line.send(2)
+        #expect(try line.writes(after: 100) == [])
+        line.send(3, mayWait: false)
+        #expect(try line.writes(after: 0) == [[1, 2, 3]])
+        #expect(try line.writes(after: 1_000) == [])
+        line.send(4, mayWait: false)
+        #expect(try line.writes(after: 0) == [[4]])
+    }
+
+    @Test func `later messages do not prolong the wait`() throws {
+        let line = Line()
+        for _ in 1...2 {
+            line.send(1)
+            #expect(try line.writes(after: 249) == [])
+            line.send(2)
+            #expect(try line.writes(after: 1) == [[1, 2]])
+        }
+    }
+
+    @Test func `a full record does not wait`() throws {
+        let line = Line()
+        line.send(1)
+        line.send(2, count: 16 << 10)
+        #expect(try line.writes(after: 0) == [[1, 2]])
+        #expect(try line.writes(after: 250) == [])
+    }
+}
