@@ -206,8 +206,10 @@ class Company(Workspace):
 
     def finalize(self) -> None:
         """Activates the program's data version, because an earlier release may have made the kept data."""
-        grant = self.api.call("POST", "/auth/login", {"username": people.ADMIN, "password": PASSWORD})
-        self.apis[0].call(grant["access_token"], "POST", "/v1/cluster/upgrade/finalize", {})
+        versions = self.cluster.report(self.token_of(0))["versions"]
+        if versions["supported"] != versions["active"]:
+            grant = self.api.call("POST", "/auth/login", {"username": people.ADMIN, "password": PASSWORD})
+            self.apis[0].call(grant["access_token"], "POST", "/v1/cluster/upgrade/finalize", {})
 
 
 def populate(company: Company) -> None:
