@@ -81,7 +81,9 @@ package final class NodeLinks: ReplicationLinks, RouterLinks, GossipLinks, Senda
     package func send(_ batch: PresenceUpdateBatch, to node: NodeID, mayWait: Bool) {
         self.post(.presenceUpdate, batch, to: node, mayWait: mayWait)
     }
-    package func send(_ batch: TypingBatch, to node: NodeID) { self.post(.ephemeralTyping, batch, to: node) }
+    package func send(_ batch: TypingBatch, to node: NodeID, mayWait: Bool) {
+        self.post(.ephemeralTyping, batch, to: node, mayWait: mayWait)
+    }
     package func send(_ mail: SignalMail, to node: NodeID) { self.post(.liveSignal, mail, to: node) }
 
     package func ask(_ request: StreamRequest, at node: NodeID, completion: @escaping @Sendable (StreamReply?) -> Void)

@@ -1,10 +1,12 @@
 // Who is here and who types: from the nodes of the devices to the leaders of their people's shards, and on to those who
 // watch. Beside the log, best effort; the rules are in the board and the table, this is their shell.
 
+import ChatMachine
 import ChatModel
 import ChatService
 import ClusterModel
 import NIOCore
+import PeerTransport
 import Placement
 import Presence
 import Replication
@@ -19,6 +21,8 @@ private struct PresenceMail {
     var states: [NodeID: [PresenceState]] = [:]
     var renewed: [NodeID: Set<ShardID>] = [:]
     var typing: [TypingNote] = []
+    /// Also if `typing` is empty: the batch takes the waiting ones along.
+    var isTypingUrgent: Bool = false
     /// The nodes that get more than renewals.
     var urgent: Set<NodeID> = []
 
@@ -26,7 +30,7 @@ private struct PresenceMail {
 
     var isEmpty: Bool {
         self.reports.isEmpty && self.watched.isEmpty && self.unwatched.isEmpty && self.states.isEmpty
-            && self.renewed.isEmpty && self.typing.isEmpty
+            && self.renewed.isEmpty && self.typing.isEmpty && !self.isTypingUrgent
     }
 }
 
@@ -46,6 +50,8 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
     private var board: PresenceBoard
     private var table: PresenceTable
     private var mail = PresenceMail()
+    /// Until when each person's last typing note may wait in the peers' queues.
+    private var typists: [UserID: NIODeadline] = [:]
     private var connected: Set<NodeID> = [] { didSet { self.liveRelay.peersChanged(to: self.connected) } }
     /// When every shard that has a replica here was last known to have a leader: of the people of one without only the last
     /// word is known.
@@ -89,6 +95,7 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         self.loop.execute {
             guard self.links.carriesPresence, self.mail.typing.count < presenceBatchMax else { return }
             self.mail.typing.append(note)
+            self.typists[note.user] = self.loop.now + .milliseconds(peerWaitMillisecondsMax)
             self.host.scheduleFlush()
         }
     }
@@ -291,6 +298,15 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         if !here.isEmpty { self.step(.heard(here)) }
     }
 
+    /// A typing note that arrived after its message would show its author as typing for five more seconds.
+    func sendTyping(before command: any Command) {
+        guard !self.typists.isEmpty, let author = command.post?.actor.user,
+            let end = self.typists.removeValue(forKey: author), end >= self.loop.now
+        else { return }
+        self.mail.isTypingUrgent = true
+        self.host.scheduleFlush()
+    }
+
     func leaderChanged(_ shard: ShardID, leader: NodeID?) {
         guard self.links.carriesPresence else { return }
         guard leader == self.nodeID else {
@@ -344,6 +360,7 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
         self.step(PresenceBoard.Input.tick, mayWait: true)
         self.liveRelay.tick()
         let now = self.loop.now
+        self.typists = self.typists.filter { $0.value >= now }
         if self.host.shardsWithoutLeader == 0 { self.ledAt = now }
         let isAvailable = self.ledAt.map { now - $0 < .seconds(60) } ?? true
         self.available.withLock { $0 = isAvailable }
@@ -389,9 +406,9 @@ package final class PresenceRelay: PresenceSource, @unchecked Sendable {
             self.links.send(
                 PresenceUpdateBatch(from: self.nodeID, states: [], renewed: shards.sorted()), to: node, mayWait: false)
         }
-        guard !mail.typing.isEmpty else { return }
+        guard !mail.typing.isEmpty || mail.isTypingUrgent else { return }
         for node in self.connected.sorted() {
-            self.links.send(TypingBatch(from: self.nodeID, notes: mail.typing), to: node)
+            self.links.send(TypingBatch(from: self.nodeID, notes: mail.typing), to: node, mayWait: !mail.isTypingUrgent)
         }
     }
 }

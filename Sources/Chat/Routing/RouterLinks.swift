@@ -46,7 +46,7 @@ package protocol RouterLinks: Sendable {
     func send(_ batch: PresenceReportBatch, to node: NodeID, mayWait: Bool)
     func send(_ batch: PresenceWatchBatch, to node: NodeID, mayWait: Bool)
     func send(_ batch: PresenceUpdateBatch, to node: NodeID, mayWait: Bool)
-    func send(_ batch: TypingBatch, to node: NodeID)
+    func send(_ batch: TypingBatch, to node: NodeID, mayWait: Bool)
     /// `completion` runs once, on any thread; nil when the node does not answer in time.
     func ask(
         _ question: PresenceQuestion, at node: NodeID, completion: @escaping @Sendable (PresenceReply?) -> Void)
@@ -62,7 +62,7 @@ extension RouterLinks {
     package func send(_ batch: PresenceReportBatch, to node: NodeID, mayWait: Bool) {}
     package func send(_ batch: PresenceWatchBatch, to node: NodeID, mayWait: Bool) {}
     package func send(_ batch: PresenceUpdateBatch, to node: NodeID, mayWait: Bool) {}
-    package func send(_ batch: TypingBatch, to node: NodeID) {}
+    package func send(_ batch: TypingBatch, to node: NodeID, mayWait: Bool) {}
     package func send(_ mail: SignalMail, to node: NodeID) {}
     package func ask(_ request: SeatRequest, at node: NodeID, completion: @escaping @Sendable (SeatReply?) -> Void) {
         completion(nil)

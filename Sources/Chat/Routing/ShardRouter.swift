@@ -195,6 +195,7 @@ package final class ShardRouter: @unchecked Sendable {
             // The grant has ended since its token was checked. Without the name, the records would blame the person.
             guard app != nil else { return completion(.success(.refused(.sessionEnded))) }
         }
+        self.presences.sendTyping(before: command)
         self.requests += 1
         let hasTickets = self.activeVersion >= .sixth && !self.settings.faults.contains(.sendsNoTickets)
         let stub = hasTickets ? self.ticketBooks[Int(shard.rawValue)].issue() : nil

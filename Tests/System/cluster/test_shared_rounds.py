@@ -106,3 +106,22 @@ def test_a_marker_does_not_hide_the_message_that_takes_it_along():
                         kinds.append(received["type"])
                         unread = received.get("unread", unread + (received["type"] == "message.created"))
                     assert unread >= 1, kinds
+
+
+@pytest.mark.long
+def test_a_typing_note_does_not_wait_behind_its_message(ada, ben):
+    # If the reader's node led the shard, the post itself would take the note along.
+    channels = [unread_channel(ada, ben, 0)[0] for _ in range(20)]
+    first = []
+    with socket_of(ben, ben.node) as reader:
+        for channel in channels:
+            with socket_of(ada, ada.node) as typist:
+                tell(typist, "typing.start", channel_id=channel)
+                frame(typist, "ok")
+                ada.say(channel, "typed")
+                kinds = []
+                while len(kinds) < 2:
+                    kinds += {json.loads(reader.recv(20))["type"]} & {"typing", "message.created"}
+            first.append(kinds[0])
+    # The two take different connections, so the order is likely and not guaranteed.
+    assert first.count("typing") >= 15
