@@ -53,6 +53,7 @@ class Run:
         self.requests: int = min(options.requests, self.records.active - 1)
         self.seconds: float = options.seconds
         self.chat_seconds: float = options.chat_seconds
+        self.day_rate: float = options.day_rate
         self.connected: int = min(options.connected, self.records.active)
         self.general_id = company.channel_ids["general"]
         self.general = f"/v1/channels/{self.general_id}"
@@ -157,7 +158,7 @@ class Run:
 
     @cached_property
     def working_day(self) -> Day:
-        return Day(self.company, self.people(), self.chat_seconds)
+        return Day(self.company, self.people(), self.chat_seconds, self.day_rate)
 
     def day(self) -> Figures:
         return self.working_day.whole()
@@ -334,6 +335,7 @@ def main() -> None:
     parser.add_argument("--requests", type=int, default=300, help="for each row that measures one request")
     parser.add_argument("--seconds", type=float, default=10, help="of other people's messages after each large event")
     parser.add_argument("--chat-seconds", type=float, default=50, help="for each row that measures a stream")
+    parser.add_argument("--day-rate", type=float, default=5, help="messages a second in the rows day and steps")
     parser.add_argument("--keep", type=Path)
     parser.add_argument("--json", type=Path)
     options = parser.parse_args()

@@ -1,4 +1,4 @@
-"""The working day of company.py: five messages a second, each with what people do around a message."""
+"""The working day of company.py: a stream of messages, each with what people do around a message."""
 
 import itertools
 import re
@@ -16,7 +16,6 @@ from rawsocket import dial_ready, frame
 
 from sample.web_client import AUTH
 
-MESSAGES_A_SECOND = 5
 # For each message. The first three are from public Slack archives, and the others are estimates.
 REPLIES, REACTIONS, EDITS = 0.6, 0.8, 0.08
 MARKERS, TYPING_NOTES, RENEWALS, OPENED, CONNECTS, SEARCHES = 9, 5, 1, 2, 0.3, 0.1
@@ -39,8 +38,8 @@ def packets(company: Company) -> dict[tuple[int, str], int]:
 
 
 class Day:
-    def __init__(self, company: Company, crowd: Crowd, seconds: float) -> None:
-        self.company, self.crowd, self.seconds = company, crowd, seconds
+    def __init__(self, company: Company, crowd: Crowd, seconds: float, rate: float) -> None:
+        self.company, self.crowd, self.seconds, self.rate = company, crowd, seconds, rate
         self.people = sorted(crowd.sockets)
         teams = company.teams(len(self.people))
         self.teams = [(company.channel_ids[each.name], members) for each, members in teams if len(members) > MARKERS]
@@ -139,10 +138,10 @@ class Day:
 
     def play(self, name: str, steps: dict[Step, float], seconds: float) -> None:
         """Runs each step that often for a message, at random times."""
-        random, count = Random(name), seconds * MESSAGES_A_SECOND
+        random, count = Random(name), seconds * self.rate
         plan = [(random.uniform(0, seconds), step) for step, rate in steps.items() for _ in range(round(rate * count))]
         began = time.monotonic()
-        with ThreadPoolExecutor(48) as pool:
+        with ThreadPoolExecutor(round(10 * max(5, self.rate))) as pool:
             running = []
             for at, step in sorted(plan, key=lambda each: each[0]):
                 time.sleep(max(0, began + at - time.monotonic()))
@@ -168,7 +167,7 @@ class Day:
             self.play("day", steps, self.seconds)
             self.company.wait_stored()
 
-        written, frames, count = self.written(), self.crowd.counts["typing"], self.seconds * MESSAGES_A_SECOND
+        written, frames, count = self.written(), self.crowd.counts["typing"], self.seconds * self.rate
         costs = self.cost(work, count, self.seconds)
         costs["written, kB"] = difference(written, self.written(), count)
         for unit, values in costs.items():
@@ -187,7 +186,7 @@ class Day:
         }
         seconds = self.seconds / 5
         for name, step in steps.items():
-            costs = self.cost(partial(self.play, name, {step: 1}, seconds), seconds * MESSAGES_A_SECOND)
+            costs = self.cost(partial(self.play, name, {step: 1}, seconds), seconds * self.rate)
             yield from ((f"{name}: {unit}", sum(values)) for unit, values in costs.items())
 
 
