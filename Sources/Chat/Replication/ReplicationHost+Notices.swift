@@ -53,7 +53,7 @@ extension ShardReplica {
         for node in self.feeds.followers { self.host.enqueue(.logged(logged), to: node, mayWait: mayWait) }
     }
 
-    /// A message outdates the counts in a waiting notice, which must then not reach a socket that has read newer ones.
+    /// A new message makes the counts in a waiting notice stale. An urgent mark flushes that notice to each follower.
     func sendWaitingNotices(at now: UInt64) {
         guard let since = self.feeds.noticesWaitSince.take(), now <= since + UInt64(peerWaitMillisecondsMax) else {
             return

@@ -18,7 +18,7 @@ struct Turn {
     var feeds: [NodeID: [FeedItem]] = [:]
     /// How many of each node's `feeds` may wait.
     var unhurriedFeeds: [NodeID: Int] = [:]
-    /// The nodes that the turn has sent such items. Only set while the observer ends the turn.
+    /// The nodes that got such an item in this turn. It is valid only during `turnEnded`.
     var waitingFeeds: [NodeID] = []
     var isFlushScheduled = false
 }

@@ -12,7 +12,7 @@ extension CommandKind {
         }
     }
 
-    /// Whether these rows of such a command may wait as `RowPatience` allows. Those that take a right away may not.
+    /// Whether the command's rows may wait as `RowPatience` allows. Rows that revoke a right may not.
     func mayDelay(_ changes: [RowChange]) -> Bool {
         switch self {
         case .react, .unreact, .outboxDelivered, .readNotifications, .settleNotifications: true

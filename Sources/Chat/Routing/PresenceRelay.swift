@@ -21,7 +21,7 @@ private struct PresenceMail {
     var states: [NodeID: [PresenceState]] = [:]
     var renewed: [NodeID: Set<ShardID>] = [:]
     var typing: [TypingNote] = []
-    /// Also if `typing` is empty: the batch takes the waiting ones along.
+    /// Sends a batch at once, even an empty one, to flush the notes that wait in the peers' queues.
     var isTypingUrgent: Bool = false
     /// The nodes that get more than renewals.
     var urgent: Set<NodeID> = []

@@ -10,7 +10,7 @@ import Replication
 package protocol RouterLinks: Sendable {
     func isConnected(_ node: NodeID) -> Bool
     func send(_ batch: CommandBatch, to node: NodeID)
-    /// With `afterFeeds`, the results take the feed items along that wait for this node.
+    /// With `afterFeeds`, the results use the connection of the feeds, and flush the items that wait there.
     func send(_ batch: ResultBatch, to node: NodeID, afterFeeds: Bool)
     func send(_ changes: [InterestChange], to node: NodeID, mayWait: Bool)
     func deliver(_ items: [FeedItem], to node: NodeID, mayWait: Bool)

@@ -53,7 +53,7 @@ final class PeerConnection: ReturnPath, Sendable {
             return (.queued, starts)
         }
         if starts { self.channel.eventLoop.execute { self.drain() } }
-        // It is never cancelled: that would wake the loop for each message that takes the waiting ones along.
+        // The timer is never cancelled, because that would wake the loop for each urgent message.
         if setsTimer {
             self.channel.eventLoop.scheduleTask(in: .milliseconds(peerWaitMillisecondsMax)) { self.endWait() }
         }
