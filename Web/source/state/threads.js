@@ -27,6 +27,8 @@ const echoes = new Set() // `{ id, seq }` of the markers that this tab has just 
 const unconfirmed = new Map() // thread → a marker that the server has not confirmed
 const newCounts = new Map() // unread thread → its number of unread replies, where that is known
 const following = new Map() // thread → whether the user follows it, where that is known
+const lastCounted = new Map() // thread → the seq of the last reply that was counted from a notification
+const corrections = new Map() // thread → its last marker frame or deletion, which outdates a response in flight
 const asking = new Set()
 let timer = null
 const takeKept = keepOverReload("threads", () => [...unconfirmed])
@@ -47,6 +49,7 @@ export const threads = {
   begin(ids = []) {
     this.unread = new Set(ids)
     newCounts.clear()
+    lastCounted.clear()
     for (const [id, seq] of [...takeKept(), ...unconfirmed]) if (!held.has(id)) this.read(id, seq)
     changed(this)
   },
@@ -63,8 +66,11 @@ export const threads = {
       if (notified.has(message.id)) add(message.thread_id, message.id, notified.get(message.id))
       // A first reply follows the thread, unless the user has left it before.
       if (message.user_id === me.id && following.get(message.thread_id) === false) ask(message.thread_id)
-    } else if (type === "message.deleted" && this.unread.has(message.thread_id)) {
-      askWithOthers(message.thread_id)
+    } else if (type === "message.deleted") {
+      threadOf.delete(message.id)
+      lastCounted.delete(message.thread_id)
+      remember(corrections, message.thread_id, {})
+      if (this.unread.has(message.thread_id)) askWithOthers(message.thread_id)
     }
   },
 
@@ -113,7 +119,8 @@ export const threads = {
       }
       remember(markers, id, seq)
     }
-    this.count(id, unread)
+    remember(corrections, id, {})
+    countAfter(id, seq, unread)
   },
 
   markerOf: (id) => markers.get(id) ?? 0,
@@ -227,12 +234,13 @@ function sayRead() {
     const seq = unconfirmed.get(id) ?? readTo.get(id)
     const echo = { id, seq }
     const confirm = () => unconfirmed.get(id) === seq && unconfirmed.delete(id)
+    const isCurrent = watchCorrections(id)
     echoes.add(echo)
     const retry = () => connection.state === "live" && resends.request(backoff.nextPause())
     // Without a connection, the next one sends it again.
     return put(`/v1/threads/${id}/read`, { seq })
       .then(
-        ({ unread }) => (backoff.reset(), confirm(), threads.count(id, unread)),
+        ({ unread }) => (backoff.reset(), confirm(), isCurrent() && countAfter(id, seq, unread)),
         ({ passes }) => (passes ? retry() : confirm()),
       )
       .then(() => setTimeout(() => echoes.delete(echo), echoWait))
@@ -241,9 +249,22 @@ function sayRead() {
   timer = unsaid.size ? setTimeout(sayRead, pause) : null
 }
 
+/** Takes a node's count of the replies after `seq`. A reply may have overtaken that count. */
+function countAfter(id, seq, unread) {
+  threads.count(id, unread === 0 && threads.unread.has(id) && lastCounted.get(id) > seq ? 1 : unread)
+}
+
+/** Returns a function that tells whether the response to a request that starts now is still current. */
+function watchCorrections(id) {
+  const last = corrections.get(id)
+  return () => corrections.get(id) === last
+}
+
 /** A notification of type `thread` means that the user follows the thread. After a mention, the node is asked. */
 function add(id, replyId, reason) {
-  if (Number(replyId.split(".")[1]) <= readTo.get(id)) return
+  const seq = Number(replyId.split(".")[1])
+  if (seq <= readTo.get(id) || seq <= markers.get(id)) return
+  remember(lastCounted, id, Math.max(seq, lastCounted.get(id) ?? 0))
   if (reason === "thread") threads.noteFollowing(id, true)
   if (threads.unread.has(id)) threads.count(id, newCounts.has(id) ? newCounts.get(id) + 1 : null)
   else if (reason === "thread") threads.count(id, 1)
@@ -259,9 +280,12 @@ const askWithOthers = (id) => doubted.add(id, shortSpreadOf(channels.get(id.spli
 const ask = (id) => readState(id).catch(() => {})
 
 async function readState(id) {
+  const isCurrent = watchCorrections(id)
+  const counted = lastCounted.get(id) ?? 0
   const state = await get(`/v1/threads/${id}`, { limit: 1 })
     .catch((problem) => (problem.passes ? Promise.reject(problem) : { unread: 0 }))
-  if (!unconfirmed.has(id)) threads.count(id, state.unread) // Otherwise the marker's response has a newer count.
+  if (!isCurrent()) askWithOthers(id)
+  else if (!unconfirmed.has(id)) countAfter(id, counted, state.unread) // Otherwise the marker's response is newer.
   threads.noteFollowing(id, Boolean(state.following))
 }
 

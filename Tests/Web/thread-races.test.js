@@ -1,0 +1,64 @@
+// A thread's events, notifications, markers and responses take different routes, so any of them can be late.
+
+import assert from "node:assert/strict"
+import { openClient } from "./kit/client.js"
+import { created, general, message } from "./kit/frames.js"
+
+const root = `${general}.1`
+const reply = (seq) => message(seq, { thread_id: root })
+const marker = (seq, unread) => ({ type: "thread.read", message_id: root, seq, unread })
+const deletion = (seq, of) => ({ ...created({ ...reply(of), deleted: true }), type: "message.deleted", seq })
+const notification = (seq, type = "thread") => ({
+  type: "notification.created",
+  notification: { id: `ntf_${seq}`, type, channel_id: general, message_id: reply(seq).id },
+  message: reply(seq),
+})
+
+async function open() {
+  const client = await openClient([{ seq: 9 }])
+  await client.receive(created(reply(10)))
+  return Object.assign(client, await client.import("threads"))
+}
+
+for (const [name, frame] of [["was read elsewhere", marker(10, 0)], ["was deleted", deletion(11, 10)]]) {
+  Deno.test(`a late notification does not count a reply that ${name}`, async () => {
+    const client = await open()
+    await client.receiveAndWait(frame, notification(10))
+    assert.equal(client.threads.unread.size, 0)
+    assert.deepEqual(await client.pending(`GET /v1/threads/${root}`), [])
+  })
+
+  Deno.test(`a late response does not count a reply that ${name}`, async () => {
+    const client = await open()
+    await client.receiveAndWait(notification(10, "mention"))
+    const request = await client.request(`GET /v1/threads/${root}`)
+    await client.receive(frame)
+    await request.respond({ read_seq: 1, unread: 1, following: true })
+    assert.equal(client.threads.unread.size, 0)
+    await client.advance(1_000)
+    await (await client.request(`GET /v1/threads/${root}`)).respond({ read_seq: 1, unread: 2, following: true })
+    assert.equal(client.threads.newReplies(root), 2)
+  })
+}
+
+Deno.test("a marker's late response does not undo another device's marker", async () => {
+  const client = await open()
+  await client.receive(notification(10), created(reply(11)), notification(11))
+  client.threads.read(root, 10)
+  await client.advance(500)
+  const request = await client.request(`PUT /v1/threads/${root}/read`)
+  await client.receive(marker(10, 1), marker(11, 0))
+  await request.respond({ unread: 1 })
+  assert.equal(client.threads.unread.size, 0)
+})
+
+Deno.test("a marker's late response and frame do not hide the next reply", async () => {
+  const client = await open()
+  client.threads.read(root, 10)
+  await client.advance(500)
+  const request = await client.request(`PUT /v1/threads/${root}/read`)
+  await client.receive(created(reply(11)), notification(11))
+  await request.respond({ unread: 0 })
+  await client.receive(marker(10, 0))
+  assert.equal(client.threads.newReplies(root), 1)
+})
