@@ -33,6 +33,12 @@ import Testing
         #expect(self.tally([.damaged], voters: 1).verdict == .conflict)
     }
 
+    @Test func `a damaged replica beside an intact one is no conflict`() {
+        #expect(self.tally([Self.one, Self.one, .damaged]).verdict == nil)
+        #expect(self.tally([Self.one, .damaged, .damaged]).verdict == nil)
+        #expect(self.tally([.damaged, .damaged, .damaged]).verdict == .conflict)
+    }
+
     @Test func `a repair is checked by another scrub`() {
         #expect(self.tally([Self.one, .repaired, Self.one]).verdict == .repair(outliers: []))
     }

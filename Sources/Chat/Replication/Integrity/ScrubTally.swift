@@ -32,8 +32,10 @@ package struct ScrubTally: Sendable {
         }
         if self.reports.values.contains(.repaired) { return .repair(outliers: []) }
         if self.votes.contains(.idle) { return .begin }
+        // That replica has not yet heard of the intact one, which will repair it.
+        if self.votes.contains(.damaged), !digests.isEmpty { return nil }
         // "Ok" is a claim about every voter.
         guard self.votes.count == self.voters.count else { return nil }
-        return majority != nil && !self.votes.contains(.damaged) ? .agree : .conflict
+        return majority != nil ? .agree : .conflict
     }
 }
