@@ -219,7 +219,8 @@ let package = Package(
         module(
             "Chat", "UseCases",
             [
-                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "ClientProtocol", "Identity", "JSON",
+                "ClusterModel", "ChatModel", "ChatMachine", "ChatService", "Placement", "ClientProtocol", "Identity",
+                "JSON",
                 "Markdown", crypto, hashTrees, log,
             ]),
         module("Chat", "Presence", ["ClusterModel", "ChatModel", "Placement"]),

@@ -294,6 +294,18 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="RoostDiskReserveReleased",alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{instance="n1"}', value: 1}]
+  - name: RoostNeedsOperator
+    interval: 1m
+    input_series:
+      - {series: 'roost_warnings{job="roost",instance="n1",name="crashed"}', values: 0x29 1x60}
+      - {series: 'roost_warnings{job="roost",instance="n1",name="one_zone"}', values: 1x90}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="RoostNeedsOperator",alertstate="firing"}[30m])
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (name) (ALERTS{alertname="RoostNeedsOperator",alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{labels: '{name="crashed"}', value: 1}]
   - name: RoostDiskSpaceLow
     interval: 1m
     input_series:

@@ -185,6 +185,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no disk reserve"
           runbook_url: RUNBOOK.md#the-disk-reserve-is-released
+      # The other rules cover the other warnings.
+      - alert: RoostNeedsOperator
+        expr: max by (job, name) (roost_warnings{name=~"uploads_refused|file_quota_low|settings_differ|backup_differs|crashed"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The status warns of {{ $labels.name }}"
+          runbook_url: RUNBOOK.md#start-here
       - alert: RoostDiskSpaceLow
         expr: roost_disk_free_bytes / roost_disk_size_bytes < 0.1
         for: 10m

@@ -66,7 +66,7 @@ Deno.test("a link leads to Help for everybody, and to the manual for administrat
     ["admin/push.md", "../concepts.md", "#/admin/manual?page=../concepts", null],
     ["admin/push.md", "https://example.org/a#b", "https://example.org/a#b", "https://example.org/a#b"],
     ["admin/push.md", "../api/README.md", null, null],
-    ["admin/push.md", "../../RUNBOOK.md", null, null],
+    ["admin/push.md", "../../RUNBOOK.md", "#/admin/manual?page=../../RUNBOOK", null],
     ["admin/push.md", "javascript:alert(1)", null, null],
   ]
   for (const [path, target, ...expected] of links) {

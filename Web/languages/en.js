@@ -327,6 +327,7 @@ export default {
   reasonReport: "A message was reported",
   reasonProvisioning: "SCIM provisioning has stopped",
   reasonScriptToken: "Review the script tokens",
+  reasonServerFault: "The server needs attention",
   reasonHoldReleased: "A legal hold was released",
   reasonHoldEnding: "A legal hold ends within a day",
   inGroup: (reason, names) => `${reason} in the group with ${names}`,

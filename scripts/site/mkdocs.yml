@@ -98,6 +98,7 @@ nav:
       - Operate:
           - docs/admin/backup.md
           - docs/admin/restore.md
+          - docs/admin/warnings.md
           - docs/admin/monitoring.md
           - docs/admin/doctor.md
           - docs/admin/upgrade.md

@@ -18,13 +18,13 @@ package struct ClusterStatus: Sendable, Hashable {
         package let storage: NodeStorage?
         /// The shards whose file on this node is slow.
         package let slowShards: [ShardID]
-        /// The busiest routes while the node is overloaded.
-        package let overload: String?
+        /// nil as `keys` is, and for other nodes while one runs an older release.
+        package let health: NodeHealth?
         package init(
             record: NodeRecord, gossip: String, usage: NodeUsage? = nil, clockOffset: Int64? = nil,
-            keys: NodeKeys? = nil, storage: NodeStorage? = nil, slowShards: [ShardID] = [], overload: String? = nil
+            keys: NodeKeys? = nil, storage: NodeStorage? = nil, slowShards: [ShardID] = [], health: NodeHealth? = nil
         ) {
-            self.overload = overload
+            self.health = health
             self.slowShards = slowShards
             self.storage = storage
             self.keys = keys
@@ -51,10 +51,11 @@ package struct ClusterStatus: Sendable, Hashable {
         package let isIndexBehind: Bool
         /// What is wrong with its file or its log.
         package let damage: String?
+        package let damageState: DamageState?
         package init(
             node: NodeID, isVoter: Bool, isAlive: Bool = true, isImpaired: Bool = false, lag: UInt64?,
             hasChecksums: Bool? = nil, isIndexMigrating: Bool = false, isIndexBehind: Bool = false,
-            damage: String? = nil
+            damage: String? = nil, damageState: DamageState? = nil
         ) {
             self.isAlive = isAlive
             self.isImpaired = isImpaired
@@ -62,6 +63,7 @@ package struct ClusterStatus: Sendable, Hashable {
             self.isIndexMigrating = isIndexMigrating
             self.isIndexBehind = isIndexBehind
             self.damage = damage
+            self.damageState = damageState ?? damage.map(DamageState.init(olderReport:))
             self.node = node
             self.isVoter = isVoter
             self.lag = lag
@@ -106,6 +108,9 @@ package struct ClusterStatus: Sendable, Hashable {
     package let versions: Versions
     package let nodes: [Node]
     package let shards: [Shard]
+    /// The warnings that belong to no node or shard, such as the backup's.
+    package var workspaceWarnings: [Warning] = []
+    package var publicURL: String?
     package init(
         cluster: ClusterID?, epoch: RingEpoch, versions: Versions = Versions(active: .first, supported: nil),
         nodes: [Node], shards: [Shard]

@@ -38,12 +38,14 @@ extension NodeUsage {
         case ok, low, slow, full
     }
 
-    /// A node notices a full disk only when a write fails, but its log cannot grow with less than a segment.
+    /// This begins well before uploads are refused. The log cannot grow with less than a segment of 64 MiB.
+    var isLow: Bool { self.diskFreeBytes < max(min(self.diskBytes / 10, 5 << 30), 64 << 20) }
+
     package var condition: DiskCondition {
         switch self.disk?.state {
         case .full?: .full
         case .slow?: .slow
-        case .ok?, nil: self.diskFreeBytes < 64 << 20 ? .low : .ok
+        case .ok?, nil: self.isLow ? .low : .ok
         }
     }
 }

@@ -14,6 +14,7 @@ package struct RefusedShard: Sendable, CustomStringConvertible {
     /// In words for an operator: what is missing and from where.
     package let description: String
     let recovered: WALRecovery.RecoveredShard
+    let state: DamageState
 }
 
 extension ReplicationHost {
@@ -34,8 +35,8 @@ extension ReplicationHost {
         return directory.machine.awaitsRecreation(of: replica.machine)
     }
 
-    func refuse(_ shard: ShardID, _ recovered: WALRecovery.RecoveredShard, _ reason: String) {
-        self.refused[shard] = RefusedShard(description: reason, recovered: recovered)
+    func refuse(_ shard: ShardID, _ recovered: WALRecovery.RecoveredShard, _ state: DamageState, _ reason: String) {
+        self.refused[shard] = RefusedShard(description: reason, recovered: recovered, state: state)
         self.logger.critical("Shard is offline on this node", metadata: ["shard": "\(shard)", "reason": "\(reason)"])
     }
 

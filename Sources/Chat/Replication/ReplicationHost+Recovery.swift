@@ -70,7 +70,8 @@ extension ReplicationHost {
         let own = configurations.reversed().lazy.compactMap { $0.1.member(on: self.node) }.first
         let isAlone = configurations.last.map { $0.1.isOnlyVoter(self.node) } ?? false
         switch recovered.condition {
-        case .damaged(let damage) where isAlone: self.refuse(shard, recovered, Self.reason(damage, recovered))
+        case .damaged(let damage) where isAlone:
+            self.refuse(shard, recovered, .lostLogEntries, Self.reason(damage, recovered))
         case .damaged(.hardStateLost): self.giveUp(shard, own?.id, recovered)
         case .sound, .damaged(.entriesLost):
             if let own {
@@ -116,9 +117,10 @@ extension ReplicationHost {
                 } catch {
                     throw .projection("shard \(shard): \(error)")
                 }
-                return self.refuse(shard, replica.recovered, reason)
+                return self.refuse(shard, replica.recovered, .refusedFile, reason)
             }
-            repairs.refuseIfUnusable(shard, as: RefusedShard(description: reason, recovered: replica.recovered))
+            repairs.refuseIfUnusable(
+                shard, as: RefusedShard(description: reason, recovered: replica.recovered, state: .refusedFile))
         }
         self.install(replica.own.id, of: shard, disk, disk.log(of: replica.recovered, replica.configurations))
     }
@@ -300,7 +302,7 @@ extension ReplicationHost {
                 }
             } catch {
                 let reason: String = "the disk is full; free space, then accept the loss again"
-                self.failedToOpen(shard, error) { self.refuse(shard, recovered, reason) }
+                self.failedToOpen(shard, error) { self.refuse(shard, recovered, .unknown, reason) }
             }
         }
     }

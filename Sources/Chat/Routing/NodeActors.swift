@@ -95,7 +95,7 @@ package distributed actor HostActor {
     package distributed func groups() async -> GroupList { GroupList(groups: await self.router.groupsLedHere()) }
     package distributed func usage() async -> UsageReply { UsageReply(usage: self.router.settings.usage()) }
     package distributed func integrity() async -> IntegrityList {
-        IntegrityList(replicas: await self.router.integrityHere())
+        IntegrityList(replicas: await self.router.integrityHere(), withStates: self.router.peersReadHealth)
     }
     package distributed func survey() async -> NodeSurvey { await self.router.surveyForPeer() }
     package distributed func clock() async -> Timestamp { self.router.now }
@@ -136,12 +136,26 @@ package struct UsageReply: Wire {
 }
 
 package struct IntegrityList: Wire {
-    let replicas: [ReplicaIntegrity]
+    private(set) var replicas: [ReplicaIntegrity]
+    /// The states follow the list, because a node before data version 7 cannot decode them.
+    private let withStates: Bool
 
-    init(replicas: [ReplicaIntegrity]) { self.replicas = replicas }
-    package func encode(into writer: inout ByteWriter) { writer.write(self.replicas) }
+    init(replicas: [ReplicaIntegrity], withStates: Bool) {
+        self.replicas = replicas
+        self.withStates = withStates
+    }
+
+    package func encode(into writer: inout ByteWriter) {
+        writer.write(self.replicas)
+        for replica in self.replicas where self.withStates { writer.write(replica.state) }
+    }
+
     package init(from reader: inout ByteReader) throws(WireError) {
-        self.init(replicas: try reader.readArray(bytesEach: 8))
+        self.replicas = try reader.readArray(bytesEach: 8)
+        self.withStates = !reader.isAtEnd
+        for index in self.replicas.indices where self.withStates {
+            self.replicas[index].state = try reader.readOptional()
+        }
     }
 }
 

@@ -54,7 +54,7 @@ struct NodeReports {
                 record: node, gossip: self.gossip[node.id] ?? "", usage: self.usage[node.id],
                 clockOffset: (node.id == self.own ? 0 : self.clocks[node.id]).map { $0 - reference },
                 keys: self.surveys[node.id]?.keys, storage: self.surveys[node.id]?.storage,
-                slowShards: self.surveys[node.id]?.slowShards ?? [], overload: self.surveys[node.id]?.overload)
+                slowShards: self.surveys[node.id]?.slowShards ?? [], health: self.surveys[node.id]?.health)
         }
     }
 
@@ -92,7 +92,7 @@ struct NodeReports {
                 lag: member.lag, hasChecksums: integrity[member.node]?.hasChecksums,
                 isIndexMigrating: integrity[member.node]?.isIndexMigrating ?? false,
                 isIndexBehind: self.surveys[member.node]?.unindexedShards.contains(shard) ?? false,
-                damage: integrity[member.node]?.damage)
+                damage: integrity[member.node]?.damage, damageState: integrity[member.node]?.state)
         }
         // A follower's word counts only for a leader that is alive and could not be asked.
         let leader: NodeID? = group.leader.flatMap { leader in

@@ -20,8 +20,8 @@ package struct NodeSurvey: Sendable {
     var slowShards: [ShardID] = []
     /// Those whose search index is too far behind to be searched. Also sent only from data version 6 on.
     var unindexedShards: [ShardID] = []
-    /// The busiest routes while the node is overloaded. Sent only from data version 7 on.
-    var overload: String?
+    /// Sent only if all nodes support data version 7.
+    var health: NodeHealth?
 }
 
 extension NodeSurvey: Wire {
@@ -30,10 +30,10 @@ extension NodeSurvey: Wire {
         writer.write(self.peers)
         writer.write(self.keys)
         writer.write(self.storage)
-        let continues = !self.unindexedShards.isEmpty || self.overload != nil
+        let continues = !self.unindexedShards.isEmpty || self.health != nil
         if !self.slowShards.isEmpty || continues { writer.write(self.slowShards) }
         if continues { writer.write(self.unindexedShards) }
-        if let overload = self.overload { writer.write(overload) }
+        self.health?.encode(into: &writer)
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
@@ -42,7 +42,7 @@ extension NodeSurvey: Wire {
             keys: try reader.read(), storage: try reader.read())
         if !reader.isAtEnd { self.slowShards = try reader.readArray(bytesEach: 2) }
         if !reader.isAtEnd { self.unindexedShards = try reader.readArray(bytesEach: 2) }
-        if !reader.isAtEnd { self.overload = try reader.read(String.self, max: 4_096) }
+        if !reader.isAtEnd { self.health = try NodeHealth(from: &reader) }
     }
 }
 

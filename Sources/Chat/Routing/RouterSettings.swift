@@ -36,8 +36,8 @@ package struct RouterSettings: Sendable {
     package var clusterKeys: @Sendable () -> [String] = { [] }
     /// Checks this node's bucket, and names its archive.
     package var storage: @Sendable () async -> NodeStorage = { NodeStorage() }
-    /// The busiest routes while this node is overloaded. Any thread.
-    package var overload: @Sendable () -> String? = { nil }
+    /// Examines this node's certificate, mail and other parts that the router does not know.
+    package var health: @Sendable () async -> NodeHealth? = { nil }
     package var faults: RouterFaults = []
 
     package init() {}

@@ -87,15 +87,21 @@ extension ShardRouter {
         return NodeSurvey(
             replicas: replicas, peers: self.connectedPeers, keys: keys, storage: storage,
             slowShards: self.readiness.condition.shardsSlow, unindexedShards: unindexed,
-            overload: self.settings.overload())
+            health: await self.settings.health())
     }
 
     /// Any thread. Without what a peer of the previous release could not decode.
     package func surveyForPeer() async -> NodeSurvey {
         var survey: NodeSurvey = await self.surveyHere()
         if self.directory.registry.activeVersion < .sixth { (survey.slowShards, survey.unindexedShards) = ([], []) }
-        if self.directory.registry.activeVersion < .seventh { survey.overload = nil }
+        if !self.peersReadHealth { survey.health = nil }
         return survey
+    }
+
+    /// A status is never stored, so its new parts need not wait for `finalize`.
+    var peersReadHealth: Bool {
+        let registry = self.directory.registry
+        return (registry.supportedVersion ?? registry.activeVersion) >= .seventh
     }
 
     /// On the loop.

@@ -567,6 +567,9 @@ static const unsigned char web_source_ui_admin_sign_on_js[] = {
 static const unsigned char web_source_ui_admin_table_js[] = {
 #embed "../../../Web/source/ui/admin/table.js"
 };
+static const unsigned char web_source_ui_admin_warnings_js[] = {
+#embed "../../../Web/source/ui/admin/warnings.js"
+};
 static const unsigned char web_source_ui_admin_workspace_card_js[] = {
 #embed "../../../Web/source/ui/admin/workspace-card.js"
 };
@@ -1145,6 +1148,9 @@ static const unsigned char web_source_ui_settings_email_js[] = {
 };
 static const unsigned char web_source_ui_settings_entering_js[] = {
 #embed "../../../Web/source/ui/settings/entering.js"
+};
+static const unsigned char web_source_ui_settings_files_js[] = {
+#embed "../../../Web/source/ui/settings/files.js"
 };
 static const unsigned char web_source_ui_settings_messages_js[] = {
 #embed "../../../Web/source/ui/settings/messages.js"
@@ -1809,6 +1815,9 @@ static const unsigned char manual_admin_upgrade_md[] = {
 static const unsigned char manual_admin_verify_md[] = {
 #embed "../../../docs/admin/verify.md"
 };
+static const unsigned char manual_admin_warnings_md[] = {
+#embed "../../../docs/admin/warnings.md"
+};
 static const unsigned char manual_admin_workspace_md[] = {
 #embed "../../../docs/admin/workspace.md"
 };
@@ -1901,6 +1910,9 @@ static const unsigned char manual_tutorials_first_server_md[] = {
 };
 static const unsigned char manual_tutorials_three_nodes_md[] = {
 #embed "../../../docs/tutorials/three-nodes.md"
+};
+static const unsigned char manual____RUNBOOK_md[] = {
+#embed "../../../docs/../RUNBOOK.md"
 };
 
 #if !__has_embed("/usr/share/nodejs/prismjs/components/prism-core.min.js")
@@ -2143,6 +2155,7 @@ const struct page_file page_files[] = {
     {"source/ui/admin/setting-names.js", BYTES(web_source_ui_admin_setting_names_js)},
     {"source/ui/admin/sign-on.js", BYTES(web_source_ui_admin_sign_on_js)},
     {"source/ui/admin/table.js", BYTES(web_source_ui_admin_table_js)},
+    {"source/ui/admin/warnings.js", BYTES(web_source_ui_admin_warnings_js)},
     {"source/ui/admin/workspace-card.js", BYTES(web_source_ui_admin_workspace_card_js)},
     {"source/ui/admin/workspace-questions.js", BYTES(web_source_ui_admin_workspace_questions_js)},
     {"source/ui/admin/workspace-store.js", BYTES(web_source_ui_admin_workspace_store_js)},
@@ -2336,6 +2349,7 @@ const struct page_file page_files[] = {
     {"source/ui/settings/devices.js", BYTES(web_source_ui_settings_devices_js)},
     {"source/ui/settings/email.js", BYTES(web_source_ui_settings_email_js)},
     {"source/ui/settings/entering.js", BYTES(web_source_ui_settings_entering_js)},
+    {"source/ui/settings/files.js", BYTES(web_source_ui_settings_files_js)},
     {"source/ui/settings/messages.js", BYTES(web_source_ui_settings_messages_js)},
     {"source/ui/settings/notifications.js", BYTES(web_source_ui_settings_notifications_js)},
     {"source/ui/settings/password.js", BYTES(web_source_ui_settings_password_js)},
@@ -2556,6 +2570,7 @@ const struct page_file page_files[] = {
     {"manual/two-factor.md", BYTES(manual_admin_two_factor_md)},
     {"manual/upgrade.md", BYTES(manual_admin_upgrade_md)},
     {"manual/verify.md", BYTES(manual_admin_verify_md)},
+    {"manual/warnings.md", BYTES(manual_admin_warnings_md)},
     {"manual/workspace.md", BYTES(manual_admin_workspace_md)},
     {"manual/concepts.md", BYTES(manual_concepts_md)},
     {"manual/guide/README.md", BYTES(manual_guide_README_md)},
@@ -2587,6 +2602,7 @@ const struct page_file page_files[] = {
     {"manual/images/zones.svg", BYTES(manual_images_zones_svg)},
     {"manual/tutorials/first-server.md", BYTES(manual_tutorials_first_server_md)},
     {"manual/tutorials/three-nodes.md", BYTES(manual_tutorials_three_nodes_md)},
+    {"manual/RUNBOOK.md", BYTES(manual____RUNBOOK_md)},
     {"vendor/prism.js", BYTES(prism)},
 };
 const size_t page_file_count = sizeof page_files / sizeof page_files[0];

@@ -9,7 +9,7 @@ extension RouteTable {
             [
                 FileRoutes(actions: actions, storage: storage).routes,
                 FileListRoutes(actions: actions, limits: limits).routes,
-                FileUsageRoutes(storage: storage).routes,
+                FileUsageRoutes(actions: actions, storage: storage).routes,
                 MediaRoutes(actions: actions, storage: storage, pictureTransfers: TransferLedger()).routes,
             ], protocolRoutes: ObjectRoutes(actions: actions, storage: storage).routes)
     }

@@ -59,6 +59,13 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
         return self.counts.readings(waiting: waiting)
     }
 
+    /// On the loop.
+    package func isWaitingForScanner(_ router: ShardRouter) -> Bool {
+        let host = router.host
+        return self.counts.isScannerDown
+            && host.shardMap.shardsAndDirectory.contains { !host.filesToInspect(in: $0).isEmpty }
+    }
+
     private func forget(_ isOver: (FileID, Attempts) -> Bool) {
         guard !self.attempts.isEmpty else { return }
         self.attempts = self.attempts.filter { !isOver($0.key, $0.value) }

@@ -90,9 +90,9 @@ struct MailJobRunner: Sendable {
 
     private func unread(_ work: UserMailWork, through number: UInt64) async throws(ServiceError) -> [NotificationRecord]
     {
-        // A notice of a legal hold has a mail of its own.
+        // A notice of a legal hold or a fault has a mail of its own.
         try await self.notifications.unread(of: work.user.id, after: work.state.cursor).records
-            .filter { $0.number <= number && !$0.kind.isAboutHold }
+            .filter { $0.number <= number && !$0.kind.isAboutHold && $0.kind != .serverFault }
     }
 
     /// - Parameter mail: nil if there is nothing to send any more.

@@ -154,6 +154,39 @@ struct MailPhrases {
             zh: "此邀请在 \(time) 前有效，且只能使用一次。请勿转发此邮件。")
     }
 
+    // MARK: Faults
+
+    var serverFaultHeading: String {
+        self.say(
+            en: "The server needs attention",
+            de: "Der Server braucht Aufmerksamkeit",
+            ja: "サーバーへの対応が必要です",
+            es: "El servidor necesita atención",
+            fr: "Le serveur nécessite une intervention",
+            pt: "O servidor precisa de atenção",
+            zh: "服务器需要处理")
+    }
+    var serverFaultText: String {
+        self.say(
+            en: "The Overview shows what is wrong and what to do.",
+            de: "Die Übersicht zeigt, was nicht stimmt und was zu tun ist.",
+            ja: "問題の内容と対処方法は「概要」で確認できます。",
+            es: "El resumen muestra qué falla y qué hacer.",
+            fr: "La vue d’ensemble indique le problème et la marche à suivre.",
+            pt: "A visão geral mostra o que está errado e o que fazer.",
+            zh: "概览中会显示问题所在及处理方法。")
+    }
+    var serverFaultButton: String {
+        self.say(
+            en: "Open the Overview",
+            de: "Übersicht öffnen",
+            ja: "概要を開く",
+            es: "Abrir el resumen",
+            fr: "Ouvrir la vue d’ensemble",
+            pt: "Abrir a visão geral",
+            zh: "打开概览")
+    }
+
     // MARK: Legal holds
 
     var holdReleasedHeading: String {

@@ -15,6 +15,8 @@ struct MailFailure: Error, Sendable, Hashable {
     var concernsOneMail = false
     /// A new access token may help.
     var refusesToken = false
+    /// The server refused a step after the sign-in, which a probe does not try.
+    var escapesProbe: Bool = false
 
     /// A spam filter's reply may quote a link of the mail, and replies are logged.
     var withoutLinkSecrets: MailFailure {

@@ -54,6 +54,9 @@ struct MailWriter: Sendable {
             content = phrases.content(phrases.resetHeading, phrases.resetText(work.user.username))
             content.button = .init(label: phrases.resetButton, url: "\(self.baseURL)/#/reset/\(token())")
             content.notes = [phrases.resetNote]
+        case .serverFault:
+            content = phrases.content(phrases.serverFaultHeading, phrases.serverFaultText)
+            content.button = .init(label: phrases.serverFaultButton, url: "\(self.baseURL)/#/admin/overview")
         case .holdReleased, .holdEnding:
             let heading: String = mail.kind == .holdEnding ? phrases.holdEndingHeading : phrases.holdReleasedHeading
             content = phrases.content(heading, phrases.holdText)

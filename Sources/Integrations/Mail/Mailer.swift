@@ -43,6 +43,11 @@ package final class Mailer: MailService {
     private let threads: MailThreads
     private let tokens: MailTokens?
     private let tests = Atomic(0)
+    private let awaitsProbe: Atomic<Bool> = Atomic(false)
+    /// The recipients that were refused since the last mail was accepted.
+    private let refused: Mutex<Set<String>> = Mutex([])
+    /// A server that refuses so many people in a row refuses everybody, as a relay without a sign-in does.
+    private static let refusedMax: Int = 5
 
     /// - Parameter caFile: certificate authorities to trust in addition to the system's.
     /// - Precondition: `MailSettings.supportsSMTP`, unless mails go to a folder.
@@ -82,6 +87,15 @@ package final class Mailer: MailService {
         return directory.registry.activeVersion < .fourth ? "The upgrade is not finalized" : self.status.condition
     }
 
+    /// Ends a failure to connect or sign in once that works, because this node may send no other mail for days.
+    package func recheck(caFile: String?, post: @escaping MailOAuth.Post) async throws {
+        guard case .smtp = self.settings.server, self.awaitsProbe.load(ordering: .relaxed),
+            case .accepted = try await self.settings.probeServer(caFile: caFile, post: post),
+            self.awaitsProbe.exchange(false, ordering: .relaxed)
+        else { return }
+        self.status.condition = "ok"
+    }
+
     package var server: String { self.settings.server.description }
     package var sender: String { self.settings.sender.description }
 
@@ -91,7 +105,15 @@ package final class Mailer: MailService {
             await self.threads.send(mail, from: self.settings.sender, token: $0, seconds: seconds)
         }
         let failure = if let tokens { await tokens.signIn(attempt) } else { await attempt(nil) }
-        self.status.condition = failure.flatMap { $0.concernsOneMail ? nil : $0.condition } ?? "ok"
+        let refusesAll = self.refused.withLock { refused in
+            if failure == nil { refused = [] }
+            if failure?.concernsOneMail == true, refused.count < Self.refusedMax {
+                refused.insert("\(mail.to.address)")
+            }
+            return refused.count == Self.refusedMax
+        }
+        self.status.condition = failure.flatMap { $0.concernsOneMail && !refusesAll ? nil : $0.condition } ?? "ok"
+        self.awaitsProbe.store(failure?.escapesProbe == false, ordering: .relaxed)
         return failure?.withoutLinkSecrets
     }
 

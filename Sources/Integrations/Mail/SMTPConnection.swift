@@ -113,7 +113,8 @@ extension MailFailure {
             self.init(
                 summary: "\(step) failed", detail: reply, status: status,
                 isPermanent: status >= 500 && status != 530 && (isAboutMail || result.step == ROOST_SMTP_MAIL),
-                concernsOneMail: isAboutMail && status != 421 && status != 530)
+                concernsOneMail: isAboutMail && status != 421 && status != 530,
+                escapesProbe: (isAboutMail || result.step == ROOST_SMTP_MAIL) && status != 421)
             return
         }
         let isSilent = result.step == ROOST_SMTP_CONNECT && reply.isEmpty && result.is_connected

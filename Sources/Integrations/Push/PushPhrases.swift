@@ -13,6 +13,7 @@ struct PushPhrases: Sendable {
     let report: String
     let approval: String
     let scriptToken: String
+    let serverFault: String
     let holdReleased: String
     let holdEnding: String
     let test: String
@@ -31,6 +32,7 @@ struct PushPhrases: Sendable {
                 provisioningStopped: "SCIM-Bereitstellung angehalten", report: "Eine Nachricht wurde gemeldet",
                 approval: "Eine Integration wartet auf Freigabe",
                 scriptToken: "Skript-Tokens prüfen",
+                serverFault: "Der Server braucht Aufmerksamkeit",
                 holdReleased: "Ein Legal Hold wurde aufgehoben",
                 holdEnding: "Ein Legal Hold endet innerhalb eines Tages",
                 test: "Testbenachrichtigung",
@@ -45,6 +47,7 @@ struct PushPhrases: Sendable {
                 provisioningStopped: "SCIM プロビジョニングが停止しました", report: "メッセージが報告されました",
                 approval: "連携が承認を待っています",
                 scriptToken: "スクリプトトークンを確認してください",
+                serverFault: "サーバーへの対応が必要です",
                 holdReleased: "リーガルホールドが解除されました",
                 holdEnding: "リーガルホールドが 1 日以内に終了します", test: "テスト通知",
                 testBody: "このデバイスでプッシュ通知を受信できます。",
@@ -58,6 +61,7 @@ struct PushPhrases: Sendable {
                 provisioningStopped: "El aprovisionamiento SCIM se ha detenido", report: "Se ha denunciado un mensaje",
                 approval: "Una integración espera aprobación",
                 scriptToken: "Revisa los tokens de script",
+                serverFault: "El servidor necesita atención",
                 holdReleased: "Se ha liberado una retención legal",
                 holdEnding: "Una retención legal termina en menos de un día",
                 test: "Notificación de prueba",
@@ -72,6 +76,7 @@ struct PushPhrases: Sendable {
                 provisioningStopped: "Le provisionnement SCIM s’est arrêté", report: "Un message a été signalé",
                 approval: "Une intégration attend une approbation",
                 scriptToken: "Vérifiez les jetons de script",
+                serverFault: "Le serveur nécessite une intervention",
                 holdReleased: "Une conservation légale a été levée",
                 holdEnding: "Une conservation légale prend fin d’ici un jour",
                 test: "Notification de test",
@@ -86,6 +91,7 @@ struct PushPhrases: Sendable {
                 provisioningStopped: "O provisionamento SCIM parou", report: "Uma mensagem foi denunciada",
                 approval: "Uma integração aguarda aprovação",
                 scriptToken: "Revise os tokens de script",
+                serverFault: "O servidor precisa de atenção",
                 holdReleased: "Uma retenção legal foi liberada",
                 holdEnding: "Uma retenção legal termina em até um dia",
                 test: "Notificação de teste",
@@ -100,6 +106,7 @@ struct PushPhrases: Sendable {
                 provisioningStopped: "SCIM 预配已停止", report: "有一条消息被举报",
                 approval: "有一个集成等待审批",
                 scriptToken: "请检查脚本令牌",
+                serverFault: "服务器需要处理",
                 holdReleased: "一项法律保留已被解除",
                 holdEnding: "一项法律保留将在一天内结束",
                 test: "测试通知",
@@ -114,6 +121,7 @@ struct PushPhrases: Sendable {
                 provisioningStopped: "SCIM provisioning has stopped", report: "A message was reported",
                 approval: "An integration is waiting for approval",
                 scriptToken: "Review the script tokens",
+                serverFault: "The server needs attention",
                 holdReleased: "A legal hold was released",
                 holdEnding: "A legal hold ends within a day",
                 test: "Test notification",

@@ -69,7 +69,8 @@ struct ChunkFolder: Sendable {
     private func hasRoom() throws(ChunkError) -> Bool {
         var volume = statvfs()
         guard statvfs(self.directory, &volume) == 0 else { throw ChunkError("statvfs") }
-        let reserved = self.reservedBytes ?? min(1 << 30, UInt64(volume.f_blocks) * UInt64(volume.f_frsize) / 20)
+        let reserved =
+            self.reservedBytes ?? FileChunks.bytesLeftFree(of: UInt64(volume.f_blocks) * UInt64(volume.f_frsize))
         return UInt64(volume.f_bavail) * UInt64(volume.f_frsize) > reserved
     }
 

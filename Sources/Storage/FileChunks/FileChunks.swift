@@ -231,3 +231,8 @@ package struct ChunkTally: Sendable, Hashable {
         self.bytes -= bytes
     }
 }
+
+extension FileChunks {
+    /// The part of a volume that chunks leave to messages.
+    package static func bytesLeftFree(of volume: UInt64) -> UInt64 { min(1 << 30, volume / 20) }
+}

@@ -214,6 +214,10 @@ extension ValueGenerator {
         case .ringCall: return RingCall(self.callID(), users: [self.id()], by: self.actor())
         case .declineCall: return DeclineCall(self.callID(), by: self.actor())
         case .setSaved: return SetSaved(self.id(), MessageID(channel: self.id(), seq: self.number()), isSaved: true)
+        case .putFaultLedger:
+            var entry = FaultLedger.Entry(key: "backup_failing")
+            (entry.since, entry.notifiedAt) = (Timestamp(milliseconds: 1_000), Timestamp(milliseconds: 2_000))
+            return PutFaultLedger(FaultLedger(version: 1, entries: [entry]), notifies: self.chance())
         case .settleNotifications: return SettleNotifications(self.id(), [self.number(), self.number()], generation: 0)
         case .readNotifications:
             return ReadNotifications(self.id(), [self.number(), self.number()], through: self.optional(self.number()))

@@ -62,6 +62,10 @@ extension ValueGenerator {
         case .identities: return SignOnSamples.find
         case .exportPart: return ExportSamples.messages
         case .holds: return HoldSamples.list
+        case .faultLedger: return GetFaultLedger()
+        case .uploaders: return ListUploaders(in: ShardID(1), among: [self.id()])
+        case .ownFiles:
+            return ListOwnFiles(ShardID(1), TableRange(isDescending: false, after: nil, limit: 5), viewer: self.actor())
         case .openNotifications: return ListOpenNotifications(self.id())
         case .holdUsage: return HoldSamples.usage
         case .heldChannels: return HoldSamples.channels

@@ -71,12 +71,12 @@ import Testing
     @Test func `another node hears of an overload, and its status names the routes`() throws {
         var survey = NodeSurvey(
             replicas: [], peers: [], keys: NodeKeys(clusterKeys: [], signing: nil), storage: NodeStorage())
-        survey.overload = "socket send (9)"
+        survey.health = NodeHealth(warnings: [ClusterWarning(.overloaded, "socket send (9)")])
         let record = StatusRuleTests.status(zones: "-", shards: []).nodes[0].record
-        let heard = try NodeSurvey(encoded: survey.encoded).overload
-        let node = ClusterStatus.Node(record: record, gossip: "alive", overload: heard)
+        let heard = try NodeSurvey(encoded: survey.encoded).health
+        let node = ClusterStatus.Node(record: record, gossip: "alive", health: heard)
         let warnings = ClusterStatus(cluster: nil, epoch: .zero, nodes: [node], shards: []).warnings
-        #expect(warnings.map(\.code) == [.overloaded])
+        #expect(warnings.map(\.kind) == [.overloaded])
         #expect(warnings.first?.message.contains("socket send (9)") == true)
     }
 }

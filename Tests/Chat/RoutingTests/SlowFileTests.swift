@@ -142,8 +142,8 @@ private struct FaultyPlatform: ForwardingPlatform {
         let record: NodeRecord = StatusRuleTests.status(zones: "-", shards: []).nodes[0].record
         let node = ClusterStatus.Node(record: record, gossip: "alive", slowShards: [ShardID(3), ShardID(9)])
         let warnings = ClusterStatus(cluster: nil, epoch: .zero, nodes: [node], shards: []).warnings
-        #expect(warnings.map(\.code) == [.disk])
-        #expect(warnings.first?.message == "n0 has a slow file for shards 3, 9; check its disk")
+        #expect(warnings.map(\.kind) == [.shardFileSlow])
+        #expect(warnings.first?.summary == "n0 has a slow file for shards 3, 9")
     }
 
     @Test func `a survey keeps its released bytes, and slow shards follow them`() throws {

@@ -70,19 +70,19 @@ import Testing
             ("aabbcc", ["zone_violations"]),
         ] as [(String, [String])])
     func `a layout has its warnings`(zones: String, codes: [String]) {
-        #expect(Self.status(zones: zones, shards: [[0, 1, 2]]).warnings.map(\.code.rawValue) == codes)
+        #expect(Self.status(zones: zones, shards: [[0, 1, 2]]).warnings.map(\.kind.rawValue) == codes)
     }
 
     @Test(arguments: [(12, 16, false), (12, 32, false), (13, 32, true), (24, 64, false), (25, 64, true)])
     func `only a cluster beyond twelve nodes can have too few shards`(nodes: Int, shards: Int, warns: Bool) {
         let status = Self.status(
             zones: String(repeating: "-", count: nodes), shards: Array(repeating: [0, 1, 2], count: shards + 1))
-        #expect(status.warnings.map(\.code) == (warns ? [.tooFewShards] : []))
+        #expect(status.warnings.map(\.kind) == (warns ? [.tooFewShards] : []))
     }
 
     @Test func `stopped and large shards are named`() {
         let status = Self.status(zones: "---", shards: [[0, 1, 2], []], bytes: 21_000_000_000)
-        #expect(status.warnings.map(\.code) == [.shardsUnavailable, .shardTooLarge])
+        #expect(status.warnings.map(\.kind) == [.shardsUnavailable, .shardTooLarge])
         #expect(status.warnings[0].message.hasPrefix("1 of 2 shards is unavailable (shard 1)."))
     }
 
@@ -94,7 +94,7 @@ import Testing
         ]
         let shard = ClusterStatus.Shard(id: ShardID(0), leader: nil, term: .zero, replicas: replicas)
         let message: String = ClusterStatus(cluster: nil, epoch: .zero, nodes: [], shards: [shard]).warnings[0].message
-        #expect(message.contains("Recover from a lost majority") == isPeerSilent)
+        #expect(message.contains("recover from the lost majority") == isPeerSilent)
         #expect(message.contains("A shard is damaged") != isPeerSilent)
     }
 

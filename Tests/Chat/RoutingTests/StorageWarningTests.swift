@@ -17,14 +17,14 @@ import Testing
 
     @Test func `each archive is named with its nodes`() {
         let found = Self.warnings(["a", "b", "a"].map { NodeStorage(backup: $0) })
-        #expect(found.map(\.code) == [.backupDiffers])
-        #expect(found.first?.message.hasSuffix("(n0, n2: a; n1: b)") == true)
+        #expect(found.map(\.kind) == [.backupDiffers])
+        #expect(found.first?.summary.hasSuffix("(n0, n2: a; n1: b)") == true)
     }
 
     @Test func `nodes with the same bucket failure share a warning`() {
         let down = NodeStorage(bucketFailure: "unreachable")
         let found = Self.warnings([down, NodeStorage(), down])
-        #expect(found.map(\.code) == [.bucket])
+        #expect(found.map(\.kind) == [.bucket])
         #expect(found.first?.message.hasPrefix("the bucket of files is unavailable on n0, n2 (unreachable)") == true)
     }
 }

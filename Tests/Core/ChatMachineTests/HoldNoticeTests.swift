@@ -39,6 +39,15 @@ import Testing
         #expect(try rig.kinds(of: linus).isEmpty)
     }
 
+    @Test func `a fault's notice reaches only administrators, and only once`() throws {
+        var rig = Self.held(rules: .seventh)
+        let change = PutFaultLedger(FaultLedger(version: 1, entries: [.init(key: "crashed")]), notifies: true)
+        #expect(rig.apply(change) == .done)
+        #expect(rig.apply(change) == .refused(.conflict))
+        #expect(try [ada, grace, linus].map { try rig.kinds(of: $0) } == [[.serverFault], [.serverFault], []])
+        try rig.checkRecords()
+    }
+
     @Test func `a verified address gets a mail for each notice`() throws {
         var rig: HoldRig = Self.held()
         let account: MailAccount = try rig.read(GetMailAccount(user(ada)))

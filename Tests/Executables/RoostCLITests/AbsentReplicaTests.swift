@@ -19,8 +19,6 @@ import Testing
             """
         let report: ClusterReport = try JSONDecoder().decode(ClusterReport.self, from: Data(json.utf8))
         let mark: String = nodeReplicaAndMark[2]
-        let expected: Int = mark == "(down)" ? 1 : 0
-        #expect(report.shardsWithDeadVoter == expected)
         #expect(report.shardTable.rows[0][3].hasSuffix(mark))
     }
 }

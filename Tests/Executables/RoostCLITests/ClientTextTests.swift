@@ -1,3 +1,4 @@
+import RoostNode
 import Testing
 
 @testable import RoostCLI

@@ -36,7 +36,7 @@ class State:
     action: str
 
     def matches(self, warnings: str) -> bool:
-        return bool(re.search(".*".join(map(re.escape, self.warning.split(" … "))), warnings))
+        return f": {self.warning}]" in warnings
 
 
 def states() -> list[State]:
@@ -61,7 +61,7 @@ def disagreements(run: Run, node: Node, names: tuple[str, ...]) -> list[str]:
         "the count in /ready": counted == {state.counted_as} - {""},
         "the count in the status": f"damaged {int(is_damaged)}" in status.stdout,
         "--check": status.returncode == is_damaged,
-        "no other advice": not re.search("lost majority|node that is down|do not agree", status.stderr),
+        "no other advice": not re.search("lost majority|nodes_down|do not agree", status.stderr),
     }
     wrong = [name for name, holds in rules.items() if not holds]
     return wrong and [*wrong, state.name, status.stdout, status.stderr, str(ready), str(answer)]

@@ -97,7 +97,7 @@ def test_a_slow_file_delays_only_its_shard(scene: Scene) -> None:
         assert ada.history(other.id)[-1]["text"] == "unhindered"
 
         until(lambda: scene.slow_in_ready() == 1, 30, "the report in /ready")
-        assert any(f"has a slow file for shard {shard_of(slow.id)};" in warning for warning in scene.warnings())
+        assert any(f"has a slow file for shard {shard_of(slow.id)}." in warning for warning in scene.warnings())
         assert metric(node, "roost_shards_slow") == 1
         assert node.tail(200).count("A shard's file is slow") == 1
     until(lambda: scene.slow_in_ready() == 0, 60, "the end of the report")

@@ -95,7 +95,7 @@ def test_the_check_follows_the_bucket_of_an_idle_node(tmp_path):
             until(lambda: check(ada).returncode == 1, 30, "the outage")
             warning, verdict = check(ada).stderr.splitlines()
             assert f"unavailable on {ada.node.peer} (unreachable)" in warning
-            assert verdict.endswith("not healthy: the bucket of files is unavailable")
+            assert "not healthy: the bucket of files is unavailable" in verdict
         until(lambda: check(ada).returncode == 0, 30, "the bucket's return")
 
 

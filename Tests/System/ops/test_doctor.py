@@ -6,13 +6,10 @@ import shutil
 import subprocess
 import tempfile
 import threading
-from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
 from roostkit import mail
 from roostkit.acme import Pebble
 from roostkit.archives import Archive, BucketArchive, roost, take_point
@@ -22,7 +19,7 @@ from roostkit.nodes import Cluster, binary, free_ports
 from roostkit.push import Providers
 from roostkit.rest import register
 from roostkit.scanner import Scanner
-from roostkit.tls import Certificate, start_with_tls
+from roostkit.tls import Certificate, redate, start_with_tls
 
 OPTIONS = ("--registration", "open", "--shards", "16")
 
@@ -172,14 +169,6 @@ def test_the_node_and_doctor_name_a_file_of_the_wrong_owner():
         assert "lost+found" not in Report(*options).expect("data", "warning", str(stray)).output
 
 
-def redate(certificate, start_days, end_days):
-    key = serialization.load_pem_private_key(certificate.key.read_bytes(), None)
-    name, now = x509.Name.from_rfc4514_string("CN=localhost"), datetime.now(UTC)
-    builder = x509.CertificateBuilder(
-        name, name, key.public_key(), 1, now + timedelta(days=start_days), now + timedelta(days=end_days))
-    certificate.file.write_bytes(builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
-
-
 @pytest.mark.long
 def test_certificate_files_are_checked(unstarted, tmp_path):
     certificate, other = Certificate(tmp_path), Certificate(tmp_path, "other")
@@ -279,7 +268,8 @@ def test_a_node_without_its_automatic_certificate_is_explained(tmp_path):
         threading.Thread(target=server.serve_forever, daemon=True).start()
         node = start_with_tls(cluster.nodes[0])
         report = Report(*options_of(node)).expect("acme", "failure", "Cannot reach").expect("node", "ok", "is ready")
-        assert report.expect("acme", "failure", "no certificate for chat.roost.test").failed == {"acme"}
+        assert report.expect("acme", "failure", "no certificate for chat.roost.test").failed == {"acme", "cluster"}
+        report.expect("cluster", "failure", "certificate_missing")
         for path, status, words in [("/directory", "ok", "responds"), ("/", "failure", "not an ACME directory")]:
             Report(*options_of(node), "--ca-file", certificate.file, "--acme-directory",
                    f"https://localhost:{server.server_port}{path}").expect("acme", status, words)

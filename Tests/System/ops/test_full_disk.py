@@ -94,7 +94,7 @@ def test_a_full_node_is_emptied_from_inside_and_takes_its_reserve_again(kind):
         fill([node], ada, room)
         check_problem(sign_in(node), 507, "disk_full")
         shown = status(ada)
-        assert "full, " in shown.stdout and "is full; run 'roost node release-reserve'" in shown.stderr
+        assert "full, " in shown.stdout and "run 'roost node release-reserve'" in shown.stderr
 
         assert "Released" in release(node).stdout
         assert "no reserve to release" in release(node, status=1).stderr

@@ -42,7 +42,7 @@ def test_an_overload_is_reported_with_its_cause_and_ends_by_itself():
         flooding.result()
 
         assert warning["code"] == "overloaded" and "seconds: GET /v1/messages (" in warning["message"]
-        assert check.returncode == 1 and "not healthy: a node is overloaded" in check.stderr
+        assert check.returncode == 1 and f"not healthy: {node.peer} is overloaded" in check.stderr
         assert flood.outcomes["ok"] and flood.outcomes.most_common()[0][0] == "overloaded", flood.outcomes
         assert "disconnected" not in flood.outcomes
         until(lambda: not warnings(), 60, "the end of the warning")

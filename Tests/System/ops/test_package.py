@@ -344,6 +344,15 @@ def test_config_and_doctor_see_what_the_service_sees(debian):
     assert debian.run("sudo roost config check") == "ok\n"
 
 
+def test_apt_says_when_finalize_is_due(debian, packages):
+    debian.run("mkdir /etc/roost; install -m 600 <(echo ROOST_FEATURE_VERSIONS=1-6) /etc/roost/roost.env")
+    assert "finalize" not in debian.run(INSTALL)
+    register(Server().wait_ready(), "ada")
+    debian.run("cp /usr/share/roost/roost.env /etc/roost/roost.env")
+    debian.receive(packages[1])
+    assert "run: sudo roost ctl upgrade finalize" in debian.run(INSTALL)
+
+
 def test_a_crash_is_reported_and_the_service_restarts(debian):
     debian.run(INSTALL)
     Server().wait_ready()

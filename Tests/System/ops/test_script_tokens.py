@@ -111,7 +111,7 @@ def test_scripts_operate_a_cluster_and_see_its_outage(tmp_path):
         assert check().returncode == 1
         ctl(first, own, "status")
         second.kill()
-        until(lambda: "shards without leader" in check().stderr, 120, "the status without a majority")
+        until(lambda: "shards are unavailable" in check().stderr, 120, "the status without a majority")
 
 
 @pytest.mark.long

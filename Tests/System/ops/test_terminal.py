@@ -165,4 +165,4 @@ def test_status_warns_of_voters_that_are_down(tmp_path):
 
         assert warnings() == ""
         own.nodes[2].kill()
-        until(lambda: "17 of 17 shards have a voter on a node that is down" in warnings(), 90, "the warning")
+        until(lambda: "17 of 17 shards are under-replicated" in warnings(), 90, "the warning")

@@ -29,10 +29,11 @@ ANSWERS = "answers.json"
 
 
 @contextmanager
-def running(folder, options=()):
+def running(folder, options=(), environment=None):
     """A node on the sample in that folder."""
     http, peer = free_ports(2)
     node = Node(folder, "sample", http, peer, [*OPTIONS, *options], key_file=Path(folder) / "cluster.key")
+    node.environment = environment or {}
     node.start()
     try:
         yield node.wait_ready()
@@ -145,6 +146,9 @@ def make(name):
         subprocess.run([binary(), "key", "new", "--out", str(folder / "cluster.key")], check=True, capture_output=True)
         with running(folder, [*sample_fourth.options(folder), "--zone", "north"]) as node:
             questions, until, kept = fill(node)
+        # A fault that lasts leaves a ledger and a notice.
+        with running(folder, ["--zone", "north", "--workspace-file-quota", "1"], {"ROOST_QUICK_NOTICES": "1"}) as node:
+            load.until(lambda: "Notified the administrators" in node.tail(), 90, "the notice of a fault")
         # What a start restores is what counts; counts and rows that follow the log have followed when two readings agree.
         with running(folder, ["--zone", "north"]) as node:
             last, given = None, answers(node, questions, kept=kept)

@@ -1,6 +1,10 @@
 """Self-signed certificates for localhost, and nodes that serve them."""
 import ssl
 import subprocess
+from datetime import UTC, datetime, timedelta
+
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
 
 from roostkit.load import until
 
@@ -37,3 +41,11 @@ def start_with_tls(node):
     until(lambda: node.ready_line() or not node.is_running(), 90, "the ready line")
     assert node.is_running(), node.tail()
     return node
+
+
+def redate(certificate, start_days, end_days):
+    key = serialization.load_pem_private_key(certificate.key.read_bytes(), None)
+    name, now = x509.Name.from_rfc4514_string("CN=localhost"), datetime.now(UTC)
+    builder = x509.CertificateBuilder(
+        name, name, key.public_key(), 1, now + timedelta(days=start_days), now + timedelta(days=end_days))
+    certificate.file.write_bytes(builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))

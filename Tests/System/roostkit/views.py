@@ -136,7 +136,7 @@ VIEWS = {
     "profile-own": ("people/me",),
     "settings": ("settings",),
     **{f"settings-{part}": (f"settings/{part}",) for part in
-       ("profile", "notifications", "appearance", "messages", "calls", "security", "integrations", "connected-apps")},
+       ("profile", "notifications", "appearance", "messages", "files", "calls", "security", "integrations", "connected-apps")},
     "microphone-test": ("settings/calls", ".settings-part .secondary"),
     "user-menu": ("", ".self"),
     "status": ("", ".self", ".menu button"),

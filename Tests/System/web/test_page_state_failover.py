@@ -159,7 +159,7 @@ def test_a_large_cluster_shows_its_state_at_a_glance():
             page.sees(f"{len(stopped)} of 257 shards have stopped", ".verdict")
             page.sees(", ".join(stopped), ".verdict")
             assert len(page.all(".shard-map [data-condition=stopped]")) == len(stopped) > 1
-            assert page.find(".warnings").text.split("\n") == ["Clock", "It is wrong.", "Warning", "News."]
+            assert page.find(".warnings").text.split("\n") == ["Warning", "It is wrong.", "Warning", "News."]
             page.click("eu-west-1c", ".zone h2")
             assert page.find(".zone[open] li").text.startswith("roost-5.")
             page.sees("Clock +1 hr", ".clock.wrong")
@@ -186,7 +186,8 @@ def test_an_administrator_checks_the_data_and_sees_damage():
             page.execute_script(DAMAGE)
             page.sees("1 shard is damaged.", ".summary")
             page.sees("The search indexes of 2 shards are catching up.", ".integrity")
-            page.sees("No copy is whole. Restore from a backup.", ".integrity .caution")
+            page.sees("page 7 is damaged", ".integrity .caution")
+            assert "Restore" not in page.find(".integrity").text
 
 
 def test_history_that_the_server_refuses_says_why():

@@ -9,6 +9,8 @@
  *   { type: "image", target: string, text: string }} Span
  */
 
+export const runbookPath = "../RUNBOOK.md"
+
 const itemStart = /^(-|\d+\.) /
 const blockStart = /^\s*(#+ |```|\||(-|\d+\.) |$)/
 
@@ -95,18 +97,20 @@ function spanOf(part) {
 export const anchorOf = (title) => title.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-")
 
 /**
- * The path of a file that a page names, or "" if it is outside docs/.
+ * The path of a file that a page names, or "" if it is outside the manual.
  * @param {string} path
  * @param {string} file
  */
-export const resolve = (path, file) =>
-  URL.parse(file, `file:///docs/${path}`)?.href.match(/^file:\/\/\/docs\/([\w./-]+)$/)?.[1] ?? ""
+export function resolve(path, file) {
+  const href = URL.parse(file, `file:///docs/${path}`)?.href
+  return href === "file:///RUNBOOK.md" ? runbookPath : href?.match(/^file:\/\/\/docs\/([\w./-]+)$/)?.[1] ?? ""
+}
 
 /**
  * Its name among the client's files.
  * @param {string} path
  */
-export const fileOf = (path) => `manual/${path.replace(/^admin\//, "")}`
+export const fileOf = (path) => `manual/${path.replace(/^(admin|\.\.)\//, "")}`
 
 /**
  * The address of a link on the page at `path`, or null if the client cannot show its target to this reader.
@@ -117,7 +121,8 @@ export const fileOf = (path) => `manual/${path.replace(/^admin\//, "")}`
 export function linkOf(path, target, isAdmin) {
   if (target.startsWith("https://")) return target
   const [file, section] = target.split("#")
-  const [, folder, name] = resolve(path, file).match(/^(guide\/|admin\/|tutorials\/|(?=concepts\.))([\w-]+)\.md$/) ?? []
+  const [, folder, name] =
+    resolve(path, file).match(/^(guide\/|admin\/|tutorials\/|\.\.\/|(?=concepts\.))([\w-]+)\.md$/) ?? []
   if (folder === "guide/") return `#/help${name === "README" ? "" : `/${name}`}${section ? `?section=${section}` : ""}`
   if (!name || !isAdmin) return null
   return `#/admin/manual?page=${folder === "admin/" ? "" : `../${folder}`}${name}${

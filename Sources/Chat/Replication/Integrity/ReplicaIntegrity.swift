@@ -13,6 +13,8 @@ package struct ReplicaIntegrity: Hashable, Sendable {
     package let isIndexMigrating: Bool
     /// Nil unless the replica is damaged.
     package let damage: String?
+    /// Nil also if an older node has sent only `damage`.
+    package var state: DamageState?
 }
 
 extension ReplicaIntegrity: Wire {
@@ -35,7 +37,15 @@ extension ReplicaIntegrity: Wire {
 }
 
 extension ShardReplica {
-    /// `roost ctl status` and the web client choose their advice by the last clause.
+    fileprivate var damageState: DamageState? {
+        guard self.damage != nil else { return self.raft.isDamaged ? .lostLogEntries : nil }
+        if self.awaitsArchive, self.host.archiveRepairs?.problem(of: self.shard) != nil { return .waitingForArchive }
+        if self.mayBeRepaired { return .repairing }
+        guard self.lostHistory != nil else { return .lostState }
+        return self.awaitsState ? .stoppedAtLostHistory : .lostHistory
+    }
+
+    /// Older nodes and clients choose their advice by the last clause.
     fileprivate var damageReport: String? {
         guard let damage = self.damage else { return nil }
         var clauses: [String] = [damage.note.detail]
@@ -63,14 +73,14 @@ extension ReplicationHost {
                 shard: replica.shard, appliedIndex: replica.appliedIndex, scrub: replica.machine.scrub,
                 hasChecksums: replica.projection.hasChecksums,
                 isIndexMigrating: replica.projection.indexLag.rowsToMigrate > 0,
-                damage: replica.damageReport ?? lost)
+                damage: replica.damageReport ?? lost, state: replica.damageState)
         }
         return held
             + self.refused.sorted { $0.key < $1.key }.map { shard, refused in
                 ReplicaIntegrity(
                     shard: shard, appliedIndex: .zero, scrub: ScrubState(), hasChecksums: false,
                     isIndexMigrating: false,
-                    damage: refused.description)
+                    damage: refused.description, state: refused.state)
             }
     }
 

@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import Placement
 
 extension ChatActions {
     package func peopleTable(
@@ -15,7 +16,39 @@ extension ChatActions {
                 prefix: filter.text, after: "", limit: UInt32(ShardMachine.pageMax), includesDeactivated: true)
             filter.named = try await self.answer(query, .local).map(\.id)
         }
-        return try await self.table(range, consistency) { [filter] in ListPeopleTable($0, filter, $1, viewer: viewer) }
+        var uploaders: [ShardID: [Uploader]] = [:]
+        if filter.order == .fileBytes {
+            guard self.chat.directory.registry.activeVersion >= .seventh else { throw Problem(.unsupportedVersion) }
+            guard let bytes = try await self.fileBytes(ofEach: []) else { throw Problem(.unavailable) }
+            // A bot can fill a disk too.
+            filter.bots.removeAll { bytes[$0] != nil }
+            let map = ShardMap(shardCount: self.chat.channelShards.count)
+            uploaders = Dictionary(grouping: bytes.map { Uploader($0, bytes: $1) }) {
+                map.shard(ofKey: $0.user.high, $0.user.low)
+            }
+        }
+        return try await self.table(range, consistency) { [filter, uploaders] shard, range in
+            var filter = filter
+            filter.uploaders = uploaders[shard] ?? []
+            return ListPeopleTable(shard, filter, range, viewer: viewer)
+        }
+    }
+
+    /// - Parameter users: empty for everybody.
+    /// - Returns: nil before data version 7, or if no replica of some shard responds.
+    package func fileBytes(ofEach users: [UserID]) async throws -> [UserID: UInt64]? {
+        guard self.chat.directory.registry.activeVersion >= .seventh else { return nil }
+        let shards = [.directory] + self.chat.channelShards
+        let parts = try await self.pages(of: shards, .local) { ListUploaders(in: $0, among: users) }
+        guard parts.count == shards.count else { return nil }
+        return parts.values.joined().reduce(into: [:]) { $0[$1.user, default: 0] += $1.bytes }
+    }
+
+    package func ownFiles(
+        _ range: TableRange, viewer: Principal, _ consistency: Consistency
+    ) async throws -> MergedTable<FileRecord> {
+        guard self.chat.directory.registry.activeVersion >= .seventh else { throw Problem(.unsupportedVersion) }
+        return try await self.table(range, consistency) { ListOwnFiles($0, $1, viewer: viewer) }
     }
 
     /// Leaves out the accounts that have none. An origin never changes, so this node's copy serves unless it lacks the account.

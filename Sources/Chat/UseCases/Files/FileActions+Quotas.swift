@@ -34,7 +34,7 @@ extension FileActions {
     /// What stands in the way of a new file; nil where there is room.
     private func problem(adding size: UInt64, by uploader: UserID) async throws -> Problem? {
         if let quota = self.limits.userQuota {
-            let used = try await self.fileBytes(of: uploader)
+            let used = try await self.actions.fileBytes(of: uploader)
             if !Self.hasRoom(for: size, used, quota) {
                 return Self.problem(
                     "Your files use \(used) of the \(quota) bytes allowed per user", size,
@@ -42,7 +42,7 @@ extension FileActions {
             }
         }
         if let quota = self.limits.workspaceQuota {
-            let used = try await self.fileBytes(of: nil)
+            let used = try await self.actions.fileBytes(of: nil)
             if !Self.hasRoom(for: size, used, quota) {
                 return Self.problem(
                     "All files in this workspace use \(used) of the \(quota) bytes allowed", size,
@@ -59,18 +59,20 @@ extension FileActions {
     private static func problem(_ state: String, _ size: UInt64, _ advice: String) -> Problem {
         Problem(.quota, detail: "\(state), and the new file has \(size). \(advice)")
     }
+}
 
+extension ChatActions {
     /// Shards that are asked at the same time.
-    private static let askedAtOnce = 64
+    private static let usagesAskedAtOnce = 64
 
     /// - Parameter user: nil for everybody.
     package func fileBytes(of user: UserID?) async throws -> UInt64 {
         try await withThrowingTaskGroup(of: UInt64.self) { group in
             var sum: UInt64 = 0
-            for (place, shard) in ([.directory] + self.actions.chat.channelShards).enumerated() {
-                if place >= Self.askedAtOnce, let bytes = try await group.next() { sum += bytes }
+            for (place, shard) in ([.directory] + self.chat.channelShards).enumerated() {
+                if place >= Self.usagesAskedAtOnce, let bytes = try await group.next() { sum += bytes }
                 // Any replica will do: a shard without a leader must not keep others' files out.
-                group.addTask { try await self.actions.answer(GetFileUsage(of: user, shard), .local) }
+                group.addTask { try await self.answer(GetFileUsage(of: user, shard), .local) }
             }
             for try await bytes in group { sum += bytes }
             return sum

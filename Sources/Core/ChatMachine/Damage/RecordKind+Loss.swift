@@ -27,7 +27,7 @@ extension RecordKind {
         case .bot, .keyring: return shard == ShardID.directory ? .essential : .impossible
         // The log and the cluster.
         case .tickets, .clock, .epoch, .node, .nodeLife, .settings, .activeVersion, .fifthVersionSince, .secondRules,
-            .outbox, .inboxMark, .requestKey, .backupLease, .certificate, .restoration:
+            .outbox, .inboxMark, .requestKey, .backupLease, .faultLedger, .certificate, .restoration:
             return .essential
         // Who may sign in, and as whom.
         case .name, .user, .abortedUser, .account, .formerUsernames, .profileExtra, .suspension, .accountEnd, .invite,

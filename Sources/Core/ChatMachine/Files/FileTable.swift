@@ -1,7 +1,7 @@
 import ChatModel
 import ClusterModel
 
-/// The files of a shard, but for their chunks. About 250 bytes a file.
+/// The files of a shard, but for their chunks. About 280 bytes a file.
 struct FileTable: Sendable, Equatable {
     /// What has arrived of a file that is not complete.
     struct Part: Sendable, Equatable {
@@ -37,7 +37,8 @@ struct FileTable: Sendable, Equatable {
     private(set) var awaitingText: [FileText.Due: SortedList<Awaiting>] = [:]
     /// Sorted by number.
     private(set) var parts: [FileID: [Part]] = [:]
-    private var usage: [UserID: Usage] = [:]
+    private(set) var usage: [UserID: Usage] = [:]
+    private(set) var uploads: [UserID: Set<FileID>] = [:]
     private(set) var bytes: UInt64 = 0
     /// Until when a scheduled message needs a file.
     var holds: [FileID: Timestamp] = [:]
@@ -58,6 +59,7 @@ struct FileTable: Sendable, Equatable {
         let value = record.encoded
         self.records[record.id] = value
         self.usage[record.uploader, default: Usage()].bytes += record.size
+        self.uploads[record.uploader, default: []].insert(record.id)
         self.bytes += record.size
         if record.state == .pending { self.usage[record.uploader]?.pending += 1 }
         if record.state == .scanning {
@@ -86,6 +88,8 @@ struct FileTable: Sendable, Equatable {
     /// What follows from a record, but for its place among the posted files: that never changes.
     private mutating func forget(_ record: FileRecord) {
         self.bytes -= record.size
+        self.uploads[record.uploader]?.remove(record.id)
+        if self.uploads[record.uploader]?.isEmpty == true { self.uploads[record.uploader] = nil }
         var usage = self.usage(of: record.uploader)
         usage.bytes -= record.size
         if record.state == .pending { usage.pending -= 1 }

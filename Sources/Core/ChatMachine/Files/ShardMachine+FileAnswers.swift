@@ -13,7 +13,7 @@ extension ShardMachine {
     }
 
     /// A file is its uploader's alone until a message carries it.
-    private func isVisible(_ record: FileRecord, to viewer: Principal) -> Bool {
+    func isVisible(_ record: FileRecord, to viewer: Principal) -> Bool {
         switch record.home {
         case .channel(let channel) where record.message == nil:
             record.uploader == viewer.user

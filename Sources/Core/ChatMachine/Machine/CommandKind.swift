@@ -105,6 +105,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case announceSurface = 163
     case readNotifications = 51
     case settleNotifications = 178
+    case putFaultLedger = 179
     case choosePresence = 52
     case changeScheduled = 54
     case changePassword = 55
@@ -317,6 +318,7 @@ package enum CommandKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .putSurface: PutSurface.self
         case .announceSurface: AnnounceSurface.self
         case .readNotifications: ReadNotifications.self
+        case .putFaultLedger: PutFaultLedger.self
         case .settleNotifications: SettleNotifications.self
         case .choosePresence: ChoosePresence.self
         case .changeScheduled: ChangeScheduled.self

@@ -59,6 +59,7 @@ struct DirectoryState: Sendable, Equatable {
     var scriptTokens: [ScriptToken] = []
     var auditHead = AuditHead()
     var backupLease: BackupLease?
+    var faults: FaultLedger = FaultLedger()
     var certificates: [UInt64: ManagedCertificate] = [:]
     /// Sorted by id.
     var outgoingHooks: [OutgoingHook] = []

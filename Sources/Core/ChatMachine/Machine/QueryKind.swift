@@ -44,6 +44,9 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
     case heldEvents = 27
     case keptFile = 28
     case backupLease = 214
+    case faultLedger = 59
+    case uploaders = 60
+    case ownFiles = 61
     case certificates = 230
     case challengeResponse = 231
     case outgoingHooks = 10
@@ -233,6 +236,9 @@ package enum QueryKind: UInt16, Sendable, Hashable, CaseIterable, ByteCoded {
         case .files: ListFiles.self
         case .findFiles: FindFiles.self
         case .keptChunks: ListKeptChunks.self
+        case .faultLedger: GetFaultLedger.self
+        case .uploaders: ListUploaders.self
+        case .ownFiles: ListOwnFiles.self
         case .fileUsage: GetFileUsage.self
         case .sidebarChannels: GetSidebarChannels.self
         }

@@ -45,6 +45,8 @@ package enum RecordKind: UInt16, Hashable, Sendable, CaseIterable {
     case auditHead = 23
     case keyring = 58
     case backupLease = 214
+    /// The directory has at most one. Since data version 7.
+    case faultLedger = 215
     case certificate = 230
     case flag = 24
     case userGroup = 148

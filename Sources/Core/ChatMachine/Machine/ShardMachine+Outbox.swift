@@ -115,6 +115,9 @@ extension ShardMachine {
         case .notify(let message, let kind, let actor, let at, let users):
             try self.notify(message, kind, actor, at, users, &effects)
         case .ring(let user, let ring): self.startRing(ring, for: user, &effects)
+        case .serverFault(let user):
+            self.deliver(.serverFault, nil, from: nil, text: "", at: self.clock, to: user, isLoud: false, &effects)
+            self.queueNotice(.serverFault, for: user, &effects)
         case .reopenInbox(let user): self.reopenInbox(of: user, &effects)
         case .ringEnded(let user, let call, let isMissed):
             self.endRing(of: call, for: user, isMissed: isMissed, &effects)

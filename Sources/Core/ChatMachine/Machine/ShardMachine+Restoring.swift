@@ -176,6 +176,7 @@ extension ShardMachine {
         case .emoji: return try self.restoreDirectory(.emoji, key, value)
         case .auditHead: return try self.restoreDirectory(.auditHead, key, value)
         case .keyring: self.directory.keyring = try Keyring(encoded: value)
+        case .faultLedger: self.directory.faults = try FaultLedger(encoded: value)
         case .backupLease: self.directory.backupLease = try BackupLease(encoded: value)
         case .certificate:
             let certificate = try ManagedCertificate(encoded: value)

@@ -33,6 +33,7 @@ package struct ListPeopleTable: Query {
         guard self.viewer.role == .admin else { throw .forbidden }
         let (filter, search) = (self.filter, TableSearch(self.filter.text))
         let (bots, named) = (Set(filter.bots), Set(filter.named))
+        let bytes = Dictionary(filter.uploaders.map { ($0.user, $0.bytes) }, uniquingKeysWith: max)
         var selection = TableSelection(self.range)
         var counts = [UInt64](repeating: 0, count: PersonStatus.allCases.count * Role.allCases.count)
         for entry in machine.users.values where !bots.contains(entry.record.id) {
@@ -40,7 +41,7 @@ package struct ListPeopleTable: Query {
             let status = entry.status(activeSince: filter.activeSince)
             counts[status.countIndex(of: entry.record.role)] += 1
             guard filter.statuses.contains(status), filter.roles.contains(entry.record.role) else { continue }
-            selection.offer(entry.position(by: filter.order))
+            selection.offer(entry.position(by: filter.order, bytes))
         }
         let page = selection.page(counts: counts) { position -> PersonRow? in
             let user: UserID = position.rowID()
@@ -81,6 +82,8 @@ package struct PeopleFilter: Hashable, Sendable, Wire {
         case name = 1
         case lastActive = 2
         case created = 3
+        /// Since data version 7.
+        case fileBytes = 4
 
         package static var wireName: StaticStringName { "PeopleOrder" }
 
@@ -89,6 +92,7 @@ package struct PeopleFilter: Hashable, Sendable, Wire {
             case .name: "name"
             case .lastActive: "last_active"
             case .created: "created"
+            case .fileBytes: "file_bytes"
             }
         }
     }
@@ -103,6 +107,8 @@ package struct PeopleFilter: Hashable, Sendable, Wire {
     package var bots: [UserID] = []
     /// They match `text` too. The directory finds names without their accents.
     package var named: [UserID] = []
+    /// For the order `fileBytes`, because a person's files lie in other shards.
+    package var uploaders: [Uploader] = []
 
     package init(text: String, statuses: [PersonStatus], roles: [Role], order: Order, activeSince: Timestamp) {
         self.text = text
@@ -120,6 +126,7 @@ package struct PeopleFilter: Hashable, Sendable, Wire {
         writer.write(self.activeSince)
         writer.write(self.bots)
         writer.write(self.named)
+        if self.order == .fileBytes { writer.write(self.uploaders) }
     }
     package init(from reader: inout ByteReader) throws(WireError) {
         self.init(
@@ -127,6 +134,7 @@ package struct PeopleFilter: Hashable, Sendable, Wire {
             roles: try reader.readArray(), order: try reader.read(), activeSince: try reader.read())
         self.bots = try reader.readArray(bytesEach: 16)
         self.named = try reader.readArray(bytesEach: 16)
+        if self.order == .fileBytes { self.uploaders = try reader.readArray(bytesEach: 17) }
     }
 }
 
@@ -171,12 +179,13 @@ extension UserEntry {
         return last >= activeSince ? .recent : .inactive
     }
 
-    fileprivate func position(by order: PeopleFilter.Order) -> TablePosition {
+    fileprivate func position(by order: PeopleFilter.Order, _ bytes: [UserID: UInt64]) -> TablePosition {
         switch order {
         case .name:
             TablePosition(
                 text: self.record.displayName.isEmpty ? self.record.username : self.record.displayName, self.record.id)
         case .lastActive: TablePosition(time: self.lastActiveAt, self.record.id)
+        case .fileBytes: TablePosition(number: bytes[self.record.id] ?? 0, self.record.id)
         case .created: TablePosition(time: self.record.createdAt, self.record.id)
         }
     }

@@ -29,6 +29,8 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
     case holdReleased = 13
     /// As `holdReleased`, a day before the end.
     case holdEnding = 14
+    /// For administrators: the server has a lasting fault. It names none, because apps can read an inbox. Since data version 7.
+    case serverFault = 15
 
     package var isAboutHold: Bool { self == .holdReleased || self == .holdEnding }
 
@@ -51,6 +53,7 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
         case .approval: "approval"
         case .holdReleased: "hold_released"
         case .holdEnding: "hold_ending"
+        case .serverFault: "server_fault"
         }
     }
 }

@@ -42,6 +42,7 @@ extension ShardEffect: Wire {
         case ring = 33
         case ringEnded = 34
         case reopenInbox = 40
+        case serverFault = 41
         case updateWatches = 138
         case beginWatches = 139
         case shardRecreated = 62
@@ -175,6 +176,9 @@ extension ShardEffect: Wire {
             writer.write(Kind.ring)
             writer.write(user)
             writer.write(ring)
+        case .serverFault(let user):
+            writer.write(Kind.serverFault)
+            writer.write(user)
         case .reopenInbox(let user):
             writer.write(Kind.reopenInbox)
             writer.write(user)
@@ -352,6 +356,7 @@ extension ShardEffect: Wire {
                 try reader.read(), try reader.read(), actor: try reader.read(), at: try reader.read(),
                 try reader.readArray(bytesEach: 16))
         case .ring: self = .ring(try reader.read(), try reader.read())
+        case .serverFault: self = .serverFault(try reader.read())
         case .reopenInbox: self = .reopenInbox(try reader.read())
         case .ringEnded: self = .ringEnded(try reader.read(), try reader.read(), isMissed: try reader.read())
         case .updateWatches: self = .updateWatches(try reader.read())

@@ -65,6 +65,8 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case ringEnded(UserID, MessageID, isMissed: Bool)
     /// A read marker of this person has moved back. Since data version 7.
     indirect case reopenInbox(UserID)
+    /// Notifies an administrator. Since data version 7.
+    indirect case serverFault(UserID)
     /// For the shard of the update's channels. Since data version 4.
     indirect case updateWatches(WatchUpdate)
     /// Data version 4 is active: the level `all`, which older versions only stored, now takes effect.

@@ -18,11 +18,19 @@ extension JSONWriter {
         if let version = status.versions.supported { self.value(UInt64(version.rawValue)) } else { self.null() }
         self.endObject()
         self.field("survives", status.survives.rawValue)
+        self.field("public_url", status.publicURL)
+        let warnings = status.warnings
+        self.field("healthy", !warnings.contains { $0.kind.severity == .fault })
         self.key("warnings")
         self.beginArray()
-        for warning in status.warnings {
+        for warning in warnings {
             self.beginObject()
-            self.field("code", warning.code.rawValue)
+            self.field("name", warning.kind.rawValue)
+            self.field("severity", warning.kind.severity.rawValue)
+            self.field("summary", warning.summary)
+            self.field("remedy", warning.kind.remedy)
+            self.field("runbook", warning.kind.runbook)
+            self.field("code", warning.kind.code)
             self.field("message", warning.message)
             self.endObject()
         }
@@ -104,6 +112,7 @@ extension JSONWriter {
             self.field("index_migrating", replica.isIndexMigrating)
             self.field("index_behind", replica.isIndexBehind)
             self.field("damage", replica.damage)
+            self.field("damage_state", replica.damageState?.rawValue)
             self.endObject()
         }
         self.endArray()
@@ -115,6 +124,7 @@ extension JSONWriter {
         if let bytes = shard.bytes { self.value(bytes) } else { self.null() }
         self.key("scrub")
         if let last = shard.scrub.last { self.scrub(last) } else { self.null() }
+        self.field("damage_state", shard.damageState?.rawValue)
         self.field("scrub_pending", shard.scrub.isPending)
         self.endObject()
     }

@@ -39,6 +39,8 @@ struct TableRoutes: Sendable {
         let total = table.page.count(filter.statuses, filter.roles)
         let ends = try await self.ends(of: table.page.rows.map(\.user), call.consistency)
         let origins = try await self.actions.origins(of: table.page.rows.map(\.user.id), call.consistency)
+        let users = table.page.rows.map(\.user.id)
+        let bytes = users.isEmpty ? nil : try await self.actions.fileBytes(ofEach: users)
         return try await request.response(table, total: total, counts: byStatus + byRole) { writer, row in
             writer.beginObject()
             writer.key("user")
@@ -46,6 +48,7 @@ struct TableRoutes: Sendable {
             writer.field("last_active_at", row.lastActiveAt)
             writer.field("erased", row.isErased)
             writer.field("expires_at", ends[row.user.id])
+            if let bytes { writer.field("file_bytes", bytes[row.user.id] ?? 0) } else { writer.nullField("file_bytes") }
             writer.originField(origins[row.user.id])
             writer.endObject()
         }
@@ -141,7 +144,9 @@ extension RouteDoc {
                 "Default: `active`, which is not deactivated. `recent` was active in the last "
                     + "\(TableRoutes.recentDays) days, and `inactive` only before."),
             .query("role", .choice(["any"] + Role.allCases.map(\.name)), "Default: `any`."),
-            .query("sort", .choice(PeopleFilter.Order.allCases.map(\.name)), "Default: `name`."),
+            .query(
+                "sort", .choice(PeopleFilter.Order.allCases.map(\.name)),
+                "Default: `name`. `file_bytes` also lists the bots that have files."),
         ] + TableRequest.parameters(),
         answers: [
             .ok(
@@ -151,6 +156,8 @@ extension RouteDoc {
                         .init("last_active_at", .nullable(.described(.time, "Null if no sign-in is on record."))),
                         .init("erased", .bool),
                         .init("expires_at", .nullable(.described(.time, "When a guest's account ends."))),
+                        .init(
+                            "file_bytes", .nullable(.described(.count, "The size of their uploads. Null if unknown."))),
                         .init("origin", Schema.accountOrigin),
                     ]), counts: TableRoutes.personStatuses.names + Role.allCases.map(\.name),
                     about: "What `total` would be with each other `status` or `role`."))

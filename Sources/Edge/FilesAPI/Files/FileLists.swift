@@ -20,7 +20,20 @@ struct FileListRoutes: Sendable {
         [
             RestRoute(.get, "/v1/channels/:id/files", .bearer(.read), doc: .listFiles) { try await self.listFiles($0) },
             RestRoute(.get, "/v1/search/files", .bearer(.read), doc: .searchFiles) { try await self.searchFiles($0) },
+            RestRoute(.get, "/v1/users/me/files", .bearer(.account), doc: .listOwnFiles) {
+                try await self.listOwnFiles($0)
+            },
         ]
+    }
+
+    private func listOwnFiles(_ call: RestCall) async throws -> RestAnswer {
+        let (viewer, request) = (try call.actor, try TableRequest("own files", call, self.actions))
+        // Like a search, it makes every shard work.
+        try self.limits.searches.spend(viewer.user, call.context)
+        let table = try await self.actions.ownFiles(request.range, viewer: viewer, call.consistency)
+        return try await request.response(
+            table, total: table.page.total, counts: [("hidden_bytes", table.page.hiddenBytes)]
+        ) { $0.file($1, received: $1.state == .pending ? 0 : $1.size) }
     }
 
     /// A page, newest first.

@@ -9,14 +9,15 @@ import RouteKit
 import UseCases
 
 struct FileUsageRoutes: Sendable {
+    let actions: ChatActions
     let storage: FileStorage
 
     var routes: [RestRoute] {
         [
             RestRoute(.get, "/v1/files/usage", .bearer(.read), doc: .getFileUsage) { call in
                 let actor = try call.actor
-                let own = try await self.storage.files.fileBytes(of: actor.user)
-                let all = actor.role == .admin ? try await self.storage.files.fileBytes(of: nil) : nil
+                let own = try await self.actions.fileBytes(of: actor.user)
+                let all = actor.role == .admin ? try await self.actions.fileBytes(of: nil) : nil
                 return .json { writer in
                     writer.beginObject()
                     Self.write(own, of: self.storage.settings.userQuota, to: &writer)

@@ -161,6 +161,16 @@ extension RouteDoc {
                     ]))
         ])
 
+    static let listOwnFiles: RouteDoc = RouteDoc(
+        "listOwnFiles", .files, "List the files that you have uploaded to conversations, the largest first.",
+        TableRequest.parameters(),
+        answers: [
+            .ok(
+                TableRequest.schema(
+                    .ref(.file), counts: ["hidden_bytes"],
+                    about: "`hidden_bytes` is the size of your files in conversations that you cannot read."))
+        ], refusals: [.unsupportedVersion])
+
     private static let partsInTexts = Parameter.query(
         "fallback", .choice(["prefix"]), "Also match parts of words inside files. In names, any part always matches.")
 

@@ -135,6 +135,10 @@ package final class GatewayServer: Sendable {
     /// When the certificate in use expires; nil without one.
     package var certificateExpiry: Timestamp? { self.edge.certificate.withLock { $0?.expiresAt } }
 
+    package var certificateLife: (start: Timestamp, end: Timestamp)? {
+        self.edge.certificate.withLock { $0.map { ($0.startsAt, $0.expiresAt) } }
+    }
+
     /// Reads the certificate and key again and uses them for new connections. Open connections are not affected.
     ///
     /// - Throws: if the files cannot be used. The current certificate then stays.

@@ -10,6 +10,7 @@ struct ServerCertificate: Sendable {
     }
 
     let context: NIOSSLContext
+    let startsAt: Timestamp
     let expiresAt: Timestamp
     /// Whether it came from ACME, not from files.
     let isManaged: Bool
@@ -44,6 +45,7 @@ struct ServerCertificate: Sendable {
         configuration.minimumTLSVersion = .tlsv12
         configuration.applicationProtocols = ["h2", "http/1.1"]
         self.context = try NIOSSLContext(configuration: configuration)
+        self.startsAt = Timestamp(milliseconds: Int64(leaf.notValidBefore) * 1_000)
         self.expiresAt = Timestamp(milliseconds: Int64(leaf.notValidAfter) * 1_000)
         self.isManaged = isManaged
     }

@@ -60,16 +60,24 @@ extension Component {
             .described(
                 .choice { (loss: ClusterStatus.Survival) in loss.rawValue },
                 "The largest loss that would stop no shard now.")),
-        .init(
-            "warnings",
-            .array(
-                .object([
-                    .init("code", .choice { (code: ClusterStatus.Warning.Code) in code.rawValue }),
-                    .init("message", .text),
-                ]))),
+        .init("public_url", .described(.nullable(.text), "The workspace setting.")),
+        .init("healthy", .described(.bool, "No warning has the severity `fault`.")),
+        .init("warnings", .described(.array(Self.warningSchema), "What needs an operator, the most severe first.")),
         .init("nodes", .array(.ref(.clusterNode))),
         .init("shards", .array(.ref(.clusterShard))),
     ])
+
+    private static let warningSchema: Schema = .object([
+        .init("name", .described(.text, "A stable name, such as `backup_failing`. Later releases may add names.")),
+        .init("severity", .choice { (severity: WarningKind.Severity) in severity.rawValue }),
+        .init("summary", .described(.text, "What is wrong.")),
+        .init("remedy", .described(.text, "What to do.")),
+        .init("runbook", .described(.text, "The heading of its section in the runbook.")),
+        .init("code", .choice(Set(WarningKind.allCases.map(\.code)).sorted())),
+        .init("message", .described(.text, "The summary, the remedy and the section in one text.")),
+    ])
+
+    private static let damageStateSchema: Schema = .nullable(.choice { (state: DamageState) in state.rawValue })
 
     static let clusterNodeSchema = Schema.object([
         .init("id", .text),
@@ -133,6 +141,7 @@ extension Component {
                     .init("index_migrating", .described(.bool, "Its search index is being rebuilt after an upgrade.")),
                     .init("index_behind", .described(.bool, "Its search index is too far behind to be searched.")),
                     .init("damage", .nullable(.described(.text, "What is wrong with its file or its log."))),
+                    .init("damage_state", Self.damageStateSchema),
                 ]))),
         .init("ideal", .described(.array(.text), "The nodes that the shard should be placed on.")),
         .init("bytes", .described(.nullable(.count), "The size of its SQLite file. Null if unknown.")),
@@ -144,6 +153,7 @@ extension Component {
                         .init("at", .time), .init("result", .choice { (result: ScrubState.Result) in result.name }),
                     ])
                 ), "The last scrub that has ended.")),
+        .init("damage_state", .described(Self.damageStateSchema, "The state that decides the remedy.")),
         .init("scrub_pending", .described(.bool, "A scrub has been requested or is running.")),
     ])
 

@@ -87,6 +87,7 @@ extension Component {
                 - `script_token`: For administrators: the creator of a script token has lost that role.
                 - `hold_released`, `hold_ending`: For administrators and the hold's creator: a legal hold \
                 was released, or ends in a day.
+                - `server_fault`: For administrators: a warning of `GET /v1/cluster` has lasted.
                 """)),
         .init("channel_id", .nullable(.id(ChannelID.self))),
         .init("message_id", .nullable(.messageID)),

@@ -1,5 +1,6 @@
 import AsyncHTTPClient
 import Foundation
+import RoostNode
 
 /// The shell round `Conversation`: tokens, sockets, names and the screen.
 ///

@@ -1,11 +1,20 @@
 extension ClusterReport {
     private static let faultsOfWarnings: [String: String] = [
         "bucket": "the bucket of files is unavailable", "backup_differs": "the nodes differ in archive or backup key",
-        "overloaded": "a node is overloaded",
     ]
 
-    /// Why the cluster is not healthy, as docs/admin/monitoring.md defines it. Advice about zones or sizes is no fault.
+    /// Why the cluster is not healthy.
     func faults(backup: BackupReport?) -> [String] {
+        guard self.healthy != nil else { return self.faultsOfOlderRelease(backup: backup) }
+        return (self.warnings ?? []).filter { $0.severity == "fault" }.compactMap(\.summary)
+    }
+
+    var warningLines: [String] {
+        (self.warnings ?? []).map(\.line) + (self.healthy == nil ? self.integrityWarnings.map { "warning: \($0)" } : [])
+    }
+
+    /// A node of 0.9.0 or earlier does not judge the cluster's health.
+    private func faultsOfOlderRelease(backup: BackupReport?) -> [String] {
         var faults: [String] = []
         for node in self.nodes where node.state != "removed" {
             if node.state != "active" {

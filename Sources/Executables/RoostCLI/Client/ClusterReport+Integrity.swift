@@ -1,5 +1,8 @@
 // What the status says about damage, checksums and scrubs.
 
+import ChatMachine
+import ChatService
+
 extension ClusterReport {
     struct ScrubOutcome: Codable, Sendable {
         let at: String
@@ -24,38 +27,21 @@ extension ClusterReport {
     }
 
     var integrityWarnings: [String] {
-        self.shards.flatMap { shard -> [String] in
-            let isLost: Bool = shard.replicas.allSatisfy { $0.role != "voter" || $0.damage != nil }
-            let remedy: String = isLost ? Self.remedy(withoutWholeReplicaOf: shard) : "Another replica repairs it."
-            let damage: [String] = shard.replicas.compactMap { replica in
-                replica.damage.map { reason in
-                    let line: String = "shard \(shard.id) is damaged on \(self.name(of: replica.nodeID)): \(reason)."
-                    // The reason of an offline shard names the remedy itself.
-                    return isLost && reason.hasSuffix("restore from a backup") ? line : "\(line) \(remedy)"
+        guard self.healthy == nil else {
+            let names = (DamageState.allCases.map(\.warning) + [.scrubConflict]).map(\.rawValue)
+            return (self.warnings ?? []).filter { names.contains($0.name ?? "") }.map(\.message)
+        }
+        // An older node names no remedy.
+        return self.shards.flatMap { shard -> [ClusterWarning] in
+            let damage = shard.replicas.compactMap { replica in
+                replica.damage.map {
+                    ClusterWarning(
+                        .damageUnknown, "shard \(shard.id) is damaged on \(self.name(of: replica.nodeID)): \($0)")
                 }
             }
             guard damage.isEmpty, shard.scrub?.result == "conflict" else { return damage }
-            guard shard.scrubPending != true else {
-                return ["shard \(shard.id) had a conflict in its last scrub, and is being scrubbed again."]
-            }
-            return [
-                "shard \(shard.id) has replicas that do not agree. See \"A scrub reports a conflict\" in the runbook."
-            ]
-        }
-    }
-
-    /// A node ends its reason with what can still help. A restore loses writes, so it comes last.
-    private static func remedy(withoutWholeReplicaOf shard: Shard) -> String {
-        let reasons: [String] = shard.replicas.compactMap(\.damage)
-        if reasons.contains(where: { $0.hasSuffix("a repair is in progress") }) { return "Wait for it to end." }
-        // The shard's file or a copy of the log may have more than the backup.
-        if reasons.contains(where: { $0.hasSuffix("no other replica has them") }) {
-            return "No replica is whole. See \"A shard is damaged\" in the runbook."
-        }
-        guard reasons.contains(where: { $0.hasSuffix("this history can be given up") }) else {
-            return "No replica is whole; restore from a backup."
-        }
-        return "No replica is whole. See \"Give up damaged history\" in the runbook."
+            return [ClusterWarning(.scrubConflict, "shard \(shard.id) had a conflict in its last scrub")]
+        }.map(\.message)
     }
 
     /// Why the shard's scrub cannot end as things stand.
@@ -65,7 +51,11 @@ extension ClusterReport {
             return "\(self.name(of: silent.nodeID)) does not respond"
         }
         if voters.allSatisfy({ $0.damage != nil }) {
-            let isRepairing: Bool = voters.contains { $0.damage?.hasSuffix("a repair is in progress") == true }
+            let isRepairing = voters.contains { voter in
+                let state =
+                    DamageState(rawValue: voter.damageState ?? "") ?? DamageState(olderReport: voter.damage ?? "")
+                return state == .repairing || state == .waitingForArchive
+            }
             return isRepairing ? nil : "no replica is whole"
         }
         return shard.leader == nil ? "it has no leader" : nil

@@ -31,6 +31,18 @@ struct ClusterReport: Codable, Sendable {
     struct Warning: Codable, Sendable {
         let code: String
         let message: String
+        /// These are absent from an older release.
+        let name: String?
+        let severity: String?
+        let summary: String?
+        let remedy: String?
+        let runbook: String?
+
+        /// Released scripts look for the prefix, so every severity has it.
+        var line: String {
+            guard let name = self.name, let severity = self.severity else { return "warning: \(self.message)" }
+            return "warning: \(self.message) [\(severity): \(name)]"
+        }
     }
     struct VersionRange: Codable, Sendable {
         let lowest: UInt16
@@ -52,8 +64,10 @@ struct ClusterReport: Codable, Sendable {
         let indexMigrating: Bool?
         let indexBehind: Bool?
         let damage: String?
+        let damageState: String?
         enum CodingKeys: String, CodingKey {
             case role, alive, lag, checksums, damage
+            case damageState = "damage_state"
             case indexMigrating = "index_migrating"
             case indexBehind = "index_behind"
             case nodeID = "node_id"
@@ -69,8 +83,10 @@ struct ClusterReport: Codable, Sendable {
         let ideal: [String]?
         let scrub: ScrubOutcome?
         let scrubPending: Bool?
+        let damageState: String?
         enum CodingKeys: String, CodingKey {
             case id, available, leader, term, replicas, ideal, scrub
+            case damageState = "damage_state"
             case scrubPending = "scrub_pending"
         }
 
@@ -109,14 +125,17 @@ struct ClusterReport: Codable, Sendable {
     let clusterID: String
     let epoch: UInt64
     let versions: Versions?
-    /// Both are absent from an older release.
+    /// These four are absent from an older release.
+    let healthy: Bool?
+    let publicURL: String?
     let survives: String?
     let warnings: [Warning]?
     let nodes: [Node]
     let shards: [Shard]
 
     enum CodingKeys: String, CodingKey {
-        case epoch, versions, survives, warnings, nodes, shards
+        case epoch, versions, healthy, survives, warnings, nodes, shards
+        case publicURL = "public_url"
         case clusterID = "cluster_id"
     }
 
@@ -174,12 +193,6 @@ extension ClusterReport {
                             : shard.isLedElsewhere ? "led elsewhere" : "",
                 ]
             })
-    }
-
-    var shardsWithDeadVoter: Int {
-        self.shards.count { (shard: Shard) -> Bool in
-            shard.replicas.contains { $0.role == "voter" && self.isNodeDown(of: $0) }
-        }
     }
 
     /// `alive` is also false for a replica that a running node has refused or not yet opened.

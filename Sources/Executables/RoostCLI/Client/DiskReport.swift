@@ -1,3 +1,5 @@
+import RoostNode
+
 /// A node's `disk` in `GET /v1/cluster`.
 struct DiskReport: Codable, Sendable {
     let state: String

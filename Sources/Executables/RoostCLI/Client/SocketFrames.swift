@@ -1,6 +1,7 @@
 import ClientProtocol
 import Foundation
 import Markdown
+import RoostNode
 
 /// What a client reads of any server frame; which fields are there depends on `type` (docs/api/socket.md).
 struct ServerFrame: Decodable, Sendable {

@@ -8,13 +8,14 @@ struct StatusPrinter {
     private struct Overview: Encodable {
         let clusterID: String
         let epoch: UInt64
+        let healthy: Bool?
         let survives: String?
         let warnings: [ClusterReport.Warning]?
         let nodes: [ClusterReport.Node]
         let shards: ClusterReport.Summary
         let backup: BackupReport?
         enum CodingKeys: String, CodingKey {
-            case epoch, survives, warnings, nodes, shards, backup
+            case epoch, healthy, survives, warnings, nodes, shards, backup
             case clusterID = "cluster_id"
         }
     }
@@ -28,13 +29,14 @@ struct StatusPrinter {
         case (.overview, true):
             try CtlOptions.print(
                 Overview(
-                    clusterID: self.report.clusterID, epoch: self.report.epoch, survives: self.report.survives,
+                    clusterID: self.report.clusterID, epoch: self.report.epoch, healthy: self.report.healthy,
+                    survives: self.report.survives,
                     warnings: self.report.warnings, nodes: self.report.nodes, shards: self.report.summary,
                     backup: self.backup))
         case (.overview, false): self.printOverview()
         }
-        self.backup?.warnIfFailing()
-        for warning in self.report.warnings ?? [] { complain("warning: \(warning.message)") }
+        if self.report.healthy == nil { self.backup?.warnIfFailing() }
+        for line in self.report.warningLines { complain(line) }
     }
 
     private func printOverview() {
@@ -53,10 +55,5 @@ struct StatusPrinter {
         for line in report.clusterKeyLines { Swift.print(line) }
         if let scrub = report.scrubSummary { Swift.print(scrub) }
         if let backup = self.backup { Swift.print(backup.summary) }
-        for warning in report.integrityWarnings { complain("warning: \(warning)") }
-        let degraded: Int = report.shardsWithDeadVoter
-        guard degraded > 0 else { return }
-        let verb: String = degraded == 1 ? "has" : "have"
-        complain("warning: \(degraded) of \(summary.shards) shards \(verb) a voter on a node that is down")
     }
 }

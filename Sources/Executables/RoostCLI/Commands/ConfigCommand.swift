@@ -20,12 +20,22 @@ struct ConfigCommand: AsyncParsableCommand {
             for warning in ignored { Roost.complain(warning) }
             let settings = try ServeSettings.resolve(self.options)
             _ = try Providers.make(settings)
-            for warning in settings.warnings { Roost.complain(warning) }
+            let warnings = settings.warnings + [settings.backup.folder.flatMap(Self.warning)].compactMap(\.self)
+            for warning in warnings { Roost.complain(warning) }
             if !ignored.isEmpty, access(Installation.packagedFile, R_OK) != 0 {
                 return print("The settings in \(Installation.packagedFile) were not checked.")
             }
-            let count: Int = ignored.count + settings.warnings.count
+            let count: Int = ignored.count + warnings.count
             print(count == 0 ? "ok" : "The node can start, but correct the warning\(count == 1 ? "" : "s") above.")
+        }
+
+        /// A node would create a mistyped folder, or that of an unmounted disk, on its own disk.
+        private static func warning(aboutArchive folder: String) -> String? {
+            let directory = NearestDirectory(to: folder)
+            if directory.isExact { return directory.whyNotWritable.map { "--backup-to: \($0)" } }
+            let advice =
+                folder.contains(":/") ? "mount the share, and give its local path" : "create it, or mount its disk"
+            return "--backup-to: the folder \(folder) does not exist; \(advice)"
         }
     }
 

@@ -1,3 +1,5 @@
+import ClusterModel
+import Foundation
 import Membership
 import RoostNode
 
@@ -25,6 +27,8 @@ struct DoctorSubject: Sendable {
     let response: Result<ReadyResponse, ReadyResponse.Failure>
     /// A node closes every connection to `--listen` until ACME has issued its certificate.
     let lacksCertificate: Bool
+    /// The running node's status, which two checks share. Nil if no node runs, and its value is nil if none responds.
+    let status: Task<ClusterReport?, any Error>?
 
     init(_ settings: ServeSettings) async {
         self.settings = settings
@@ -38,6 +42,15 @@ struct DoctorSubject: Sendable {
         }
         self.response = response
         self.lacksCertificate = lacksCertificate
+        let ready = try? response.get()
+        let isOwn = [nil, self.identity?.node.description].contains(ready?.nodeID)
+        let runs = self.identity != nil && (lacksCertificate || (ready?.isFromRoost == true && isOwn))
+        self.status = runs ? Task { try await Self.status(in: settings.dataDirectory) } : nil
+    }
+
+    private static func status(in directory: String) async throws -> ClusterReport? {
+        try await StatusRequest(dataDirectory: directory).ask(within: .seconds(10))
+            .map { try JSONDecoder().decode(ClusterReport.self, from: $0) }
     }
 
     /// nil if nothing responds.

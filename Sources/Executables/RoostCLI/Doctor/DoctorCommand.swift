@@ -18,7 +18,8 @@ struct DoctorCommand: AsyncParsableCommand {
             """)
 
     private static let checks: [any DoctorCheck] = [
-        NodeCheck(), CrashCheck(), ClockCheck(), DataCheck(), DiskCheck(), DescriptorCheck(), KeyCheck(),
+        NodeCheck(), ClusterCheck(), CrashCheck(), ClockCheck(), DataCheck(), DiskCheck(), DescriptorCheck(),
+        KeyCheck(),
         CertificateCheck(),
         ProxyCheck(), ACMECheck(), MetricsCheck(), WorkspaceCheck(),
         PublicURLCheck(), PeerCheck(), MailCheck(), PushCheck(), ProviderCheck(), SCIMCheck(), ScannerCheck(),

@@ -97,13 +97,12 @@ struct SupportBundle {
                 return "The node reports no status. It may not have joined its cluster yet."
             }
             let report: ClusterReport = try JSONDecoder().decode(ClusterReport.self, from: answer)
-            let warnings: [String] = (report.warnings ?? []).map(\.message) + report.integrityWarnings
             let version: String = report.versions.map { "  data version \($0.active)" } ?? ""
             let parts: [String] = [
                 "cluster \(report.clusterID)  epoch \(report.epoch)\(version)", report.nodeTable.text,
                 report.shardTable.text,
             ]
-            return (parts + report.clusterKeyLines + warnings.map { "warning: \($0)" }).joined(separator: "\n\n")
+            return (parts + report.clusterKeyLines + report.warningLines).joined(separator: "\n\n")
         } catch {
             return "Cannot ask the node: \(error)"
         }

@@ -1,3 +1,4 @@
+import ChatService
 import Failpoints
 import Foundation
 import Identity
@@ -34,6 +35,15 @@ enum ChaosControl {
             return 2_000
         #else
             throw UsageError("this build has no longer wait for effects: unset \(self.effectWaitVariable)")
+        #endif
+    }
+
+    static func noticeRule(environment: [String: String]) throws(UsageError) -> FaultNoticeRule {
+        guard environment["ROOST_QUICK_NOTICES"] == "1" else { return FaultNoticeRule() }
+        #if DEBUG || ROOST_CHAOS
+            return FaultNoticeRule(minuteMilliseconds: 500)
+        #else
+            throw UsageError("this build has no quick notices: unset ROOST_QUICK_NOTICES")
         #endif
     }
 

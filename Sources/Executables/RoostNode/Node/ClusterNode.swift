@@ -121,8 +121,7 @@ final class ClusterNode: Sendable {
         settings.clusterKeys = { [weak transport = enlistment.network.transport] in
             transport?.clusterKeys.fingerprints ?? []
         }
-        let overload = OverloadReporter(host, context)
-        settings.overload = { overload.busiestRoutes }
+        settings.health = { [weak service = enlistment.features.service] in await service?.reporter?.health() }
         settings.storage = { await storage.report() }
         return ShardRouter(host: host, links: links, settings: settings, logger: Logger(label: "roost.router")) {
             enlistment.duties($0, system)

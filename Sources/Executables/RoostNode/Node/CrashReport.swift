@@ -18,6 +18,8 @@ package struct CrashReport: Sendable {
     /// Whether no node has started on the directory since.
     package let isLastRun: Bool
 
+    package var isRecent: Bool { abs(Date.now.timeIntervalSince(self.time)) < 7 * 86_400 }
+
     /// Call it before the process has a second thread.
     package static func installHandler() {
         for kind in CommandKind.allCases { roost_crash_report_name_command(kind.rawValue, "\(kind)") }

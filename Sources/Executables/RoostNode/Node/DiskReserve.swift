@@ -1,4 +1,5 @@
 import ChatService
+import FileChunks
 import Foundation
 import SystemPackage
 
@@ -29,10 +30,14 @@ package struct DiskReserve: Sendable {
         }
 
         /// True from a little before uploads are refused, which they are at 5% or 1 GiB, until the reserve is back.
-        var isShort: Bool { self.state == .released || self.free < min(self.size / 20, 1 << 30) + self.working }
+        var isShort: Bool {
+            self.state == .released || self.free < FileChunks.bytesLeftFree(of: self.size) + self.working
+        }
 
         /// Released space is for deleting data, so uploads do not get it.
         var refusesUploads: Bool { self.state == .released && self.free <= self.missing }
+
+        var hasRoomForChunks: Bool { !self.refusesUploads && self.free > FileChunks.bytesLeftFree(of: self.size) }
     }
 
     /// A release keeps this much, so that the node still starts if the disk fills up again.

@@ -96,6 +96,8 @@ package final class Node: Sendable {
             clientAddress: self.clientAddress)
         let member = try await self.enlist(enlistment, clearance)
         self.member.withLock { $0 = member }
+        self.features.service.reporter = HealthReporter(self.context, self.features, self.listeners.gateway, member)
+        self.features.service.warningMetric.register()
         let setupCode = SetupCodeFile(dataDirectory: self.dataDirectory)
         let enrolment = Enrolment(
             advertised: advertised, clientAddress: self.clientAddress, registration: self.settings.registration,
@@ -121,12 +123,14 @@ package final class Node: Sendable {
 
     private func startBackgroundTasks(of member: ClusterNode, setupCode: SetupCodeFile) -> [Task<Void, Never>] {
         let ldapProviders = self.settings.providers.filter { $0.type == .ldap }.map(\.name)
+        let service = self.features.service
         let recovery = RecoveryAgent(member: member, transport: self.network.transport, gateway: self.listeners.gateway)
         return [
             Task { await member.obeyOrders(dataDirectory: self.dataDirectory, recovery, ldapProviders: ldapProviders) },
             Task { await member.awaitFirstAccount(setupCode, marker: self.settings.workspaceMarker) },
             Task { await member.keep(self.reserve) },
-            Task { await member.answerStatusRequests(dataDirectory: self.dataDirectory) },
+            Task { await service.answerStatusRequests(dataDirectory: self.dataDirectory, logger: self.logger) },
+            Task { await FaultWatch(context: self.context, service: service, router: member.router).run() },
         ]
     }
 

@@ -22,6 +22,7 @@ final class NodeService: ChatService, FeedSource {
         var files: (any ChunkStore)?
         var webhooks: (any WebhookOperations)?
         var backups: (any BackupOperations)?
+        var reporter: HealthReporter?
         var sink: (any FeedSink)?
         var waiting: [String] = ["starting"]
         var isBootstrapBlocked = false
@@ -37,6 +38,7 @@ final class NodeService: ChatService, FeedSource {
     let mailer: Mailer?
     let providers: ProviderSet
     let pushStatus = DeliveryStatus(.push)
+    let warningMetric: WarningMetric = WarningMetric()
 
     init(descriptors: DescriptorReserve, posts: HookSender, links: LinkReader?, mailer: Mailer?, providers: ProviderSet)
     {
@@ -61,6 +63,11 @@ final class NodeService: ChatService, FeedSource {
             return state.sink
         }
         if let sink { router.feeds.setSink(sink) }
+    }
+
+    var reporter: HealthReporter? {
+        get { self.state.withLock { $0.reporter } }
+        set { self.state.withLock { $0.reporter = newValue } }
     }
 
     func isWaiting(for reasons: [String], isBootstrapBlocked: Bool = false) {
@@ -143,7 +150,11 @@ final class NodeService: ChatService, FeedSource {
         guard let router = self.router else {
             return ClusterStatus(cluster: nil, epoch: .zero, nodes: [], shards: [])
         }
-        return await router.clusterStatus()
+        var status = await router.clusterStatus()
+        status.workspaceWarnings = await self.reporter?.workspaceWarnings(status) ?? []
+        status.publicURL = router.directory.workspace.publicURL
+        self.warningMetric.show(status.warnings)
+        return status
     }
 
     func rebuildSearch() async -> SearchRebuild {

@@ -68,12 +68,12 @@ package struct StatusRequest: Sendable {
     private var failure: NodeFailure { NodeFailure("\(self.path): \(String(cString: strerror(errno)))") }
 }
 
-extension ClusterNode {
+extension NodeService {
     /// Until the task is cancelled.
-    func answerStatusRequests(dataDirectory: String) async {
-        await StatusRequest(dataDirectory: dataDirectory).answerAll(logger: self.logger) {
+    func answerStatusRequests(dataDirectory: String, logger: Logger) async {
+        await StatusRequest(dataDirectory: dataDirectory).answerAll(logger: logger) {
             var json = JSONWriter()
-            json.cluster(await self.router.clusterStatus())
+            json.cluster(await self.clusterStatus())
             return json.bytes
         }
     }

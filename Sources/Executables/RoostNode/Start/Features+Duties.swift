@@ -20,7 +20,6 @@ extension Features {
     func makeDuties(_ context: NodeContext, nodeURL: String) -> Duties {
         let push = PushDuty(sender: self.push, retries: context.settings.deliveryRetries)
         let syncs: [any LeaderDuty] = LDAPSyncDuty.all(for: self.signOn)
-        let inspector = FileInspector(store: self.service, scanner: context.settings.scanner, group: context.group)
         let logger = context.logger
         return { router, system in
             let duties: [any LeaderDuty] = [
@@ -28,7 +27,7 @@ extension Features {
                     on: system, router: router, posts: self.service.posts,
                     apps: SlackEventSender(transport: self.apps, nodeURL: nodeURL, logger: logger),
                     readAnswer: HookAnswers.reader(self.actions)),
-                FileDuty(inspector: inspector),
+                self.fileDuty,
                 FileTextDuty(extractor: TextExtractor(store: self.service)),
                 FileDrainDuty(system: system),
                 BotRightsDuty(),

@@ -1,5 +1,7 @@
 import ChatService
 import ClusterModel
+import FileInspection
+import FileStore
 import Identity
 import LinkPreviews
 import NIOCore
@@ -25,6 +27,7 @@ struct Features: Sendable {
     let push: PushSender
     let apps: AppSender
     let passwords: PasswordHasher
+    let fileDuty: FileDuty
 
     static let now: @Sendable () -> Timestamp = { .wallClock }
 
@@ -38,6 +41,8 @@ struct Features: Sendable {
         self.authenticator = Self.makeAuthenticator(self.service, signOn: self.signOn)
         self.push = Self.makePushSender(context, self.service)
         self.apps = Self.makeAppSender(context, self.service)
+        self.fileDuty = FileDuty(
+            inspector: FileInspector(store: self.service, scanner: context.settings.scanner, group: context.group))
         self.passwords = PasswordHasher(threadCount: ThreadCounts.machine.passwordHashers, cost: context.passwordCost)
     }
 

@@ -1,3 +1,4 @@
+import ChatService
 import Descriptors
 import Foundation
 import Gateway
@@ -27,6 +28,7 @@ struct NodeContext: Sendable {
     let passwordCost: ScryptCost
     /// Only tests set it.
     let effectWaitMilliseconds: UInt64?
+    let noticeRule: FaultNoticeRule
 
     /// Claims the data directory and starts the threads.
     init(_ settings: ServeSettings) throws {
@@ -42,6 +44,7 @@ struct NodeContext: Sendable {
             environment: ProcessInfo.processInfo.environment, logger: self.logger)
         self.effectWaitMilliseconds = try ChaosControl.effectWaitMilliseconds(
             environment: ProcessInfo.processInfo.environment)
+        self.noticeRule = try ChaosControl.noticeRule(environment: ProcessInfo.processInfo.environment)
         self.clusterKeys = try Self.clusterKeys(settings, self.logger)
         self.accessLog = try AccessLogFile.open(settings.accessLog, logger: self.logger)
         self.group = MultiThreadedEventLoopGroup(numberOfThreads: ThreadCounts.machine.eventLoops)

@@ -4,6 +4,7 @@ import { me, people } from "../../state/people.js"
 import { get, post, put } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { numeral } from "../../phrases.js"
+import { sizeOf } from "../files/naming.js"
 import { attempt } from "../messages/actions.js"
 import { avatar } from "../people/avatar.js"
 import { personCard, titleName } from "../people/person-card.js"
@@ -118,6 +119,13 @@ const columns = [
       timeCell(last_active_at, last_active_at === null && !erased ? texts.never : "–"),
   },
   {
+    title: phrases.files,
+    kind: "number",
+    sort: "file_bytes",
+    isHighestFirst: true,
+    cell: ({ file_bytes }) => (file_bytes ? sizeOf({ size: file_bytes }) : "–"),
+  },
+  {
     title: texts.joined,
     kind: "minor medium",
     sort: "created",
@@ -145,11 +153,13 @@ const exported = {
   origin_role: ({ origin }) => origin?.role,
   origin_admitted_by: ({ origin }) => origin?.admitted_by,
   origin_provider: ({ origin }) => origin?.provider,
+  file_bytes: ({ file_bytes }) => file_bytes,
 }
 
 /** `end` is undefined if the node knows of no ends. */
 function menuOf(person, end, reload) {
   const { id, deactivated_at, second_factor } = person
+  if (person.is_bot) return [{ text: texts.integrations, icon: "bolt", act: () => go("admin/integrations") }]
   const isOther = id !== me.id && !deactivated_at
   const roleItem = ([role, text]) => ({
     text,

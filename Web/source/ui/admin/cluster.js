@@ -9,6 +9,7 @@ import { shardsPart, stoppedNotes } from "./cluster-shards.js"
 import { Sky } from "./cluster-sky.js"
 import { integrityPart } from "./integrity.js"
 import { redraw } from "./redraw.js"
+import { warningRow } from "./warnings.js"
 
 const texts = phrases.clusterPage
 const period = 2_000
@@ -55,9 +56,7 @@ export function clusterPart() {
     redraw(headline, [element("span", {}, title ?? phrases.cluster)])
     redraw(summary, sentences(members, shards))
     redraw(notes, stoppedNotes(stopped, members))
-    // The verdict and its summary already name stopped shards and nodes that are down.
-    const isNew = ({ code }) => code !== "shards_unavailable" && code !== "nodes_down"
-    redraw(warnings, (status.warnings ?? []).filter(isNew).map(warning))
+    redraw(warnings, (status.warnings ?? []).map(warningRow))
     shardMap.draw(shards)
     nodes.draw(members, shards, status.versions)
     picture.hidden = members.length > skyNodesMax
@@ -74,15 +73,4 @@ function sentences(members, shards) {
   const sizes = element("span", {}, phrases.sizes(members.length, shards.length - 1))
   const isWhole = !wrong.length && shards.every(({ condition }) => condition !== "stopped")
   return [...wrong, sizes, isWhole && element("span", {}, phrases.copies(copiesOfEach(shards)))]
-}
-
-/** The server's message is English, so a translated subject goes before it. */
-function warning({ code, message }) {
-  const subject = texts.warnings[code.includes("zone") ? "zones" : code.includes("shard") ? "shards" : code]
-  return element(
-    "li",
-    {},
-    element("strong", {}, subject ?? texts.warnings.other),
-    element("span", { lang: "en" }, message),
-  )
 }

@@ -47,13 +47,9 @@ function progress(shards) {
  * @param {ClusterNode[]} nodes
  */
 function faults({ id, replicas, scrub }, nodes) {
-  const isLost = replicas.every(({ role, damage }) => role !== "voter" || damage)
-  // A node ends its reason with what can still help. A restore loses writes, so it comes last.
-  const hasRemedy = replicas.some(({ damage }) => /(in progress|given up)$/.test(damage ?? ""))
-  const advice = isLost ? (hasRemedy ? "" : texts.restore) : texts.repairing
   const damaged = replicas.filter(({ damage }) => damage).map(({ node_id, damage }) => {
     const name = nodes.find((node) => node.id === node_id)?.name ?? node_id
-    return `${texts.damaged(id, name)} (${damage}) ${advice}`.trim()
+    return `${texts.damaged(id, name)} (${damage})`
   })
   return damaged.length || scrub?.result !== "conflict" ? damaged : [texts.conflict(id)]
 }

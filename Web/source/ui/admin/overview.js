@@ -10,21 +10,22 @@ import { element } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 import { briefTime } from "../widgets/times.js"
 import { readCalls } from "./calls.js"
-import { judgeShards, troubles } from "./cluster-health.js"
+import { isDown } from "./cluster-health.js"
 import { isTooNew, tile } from "./table.js"
+import { warningRow } from "./warnings.js"
 
 /** @typedef {{ state: "good" | "note" | "bad", text: string, detail?: string | false }} Finding */
 
-/**
- * @typedef {{
- *   nodes: Array<{ state: string, versions: { highest: number }, usage: { disk_free_bytes: number } | null }>,
- *   shards: object[], survives: string, versions: { active: number, supported: number },
- *   warnings?: Array<{ code: string, message: string }>,
- * }} Cluster
- */
+/** @import { ClusterStatus as Cluster } from "../../../types/api.js" */
 
 const texts = phrases.adminPages
-const nearlyFull = 0.9
+/** Which row shows a warning. The cluster's row shows all others. */
+const subjects = {
+  backup: /^backup_/,
+  mail: /^mail_/,
+  storage: /^(disk|uploads_|file_|chunks_|bucket|scanner_)/,
+  version: /^upgrade_/,
+}
 
 export function overviewPart() {
   /** @param {string} path */
@@ -42,19 +43,33 @@ export function overviewPart() {
       texts.privateChannels(numeral(all.private + all.hidden)),
     ]),
   ]
+  const warnings = element("ul.warnings")
+  /** @type {Promise<Cluster["warnings"]>} */
+  const listed = cluster.then((status) => status.warnings ?? [], () => []) // The cluster's row shows a failure.
+  listed.then((all) => warnings.append(...all.map(warningRow)))
+  /** @type {(subject: string | undefined, request: Promise<Finding>) => Promise<Finding>} */
+  const judged = async (subject, request) => {
+    const finding = await request
+    const worst = (await listed).find(({ code }) =>
+      Object.entries(subjects).find(([, pattern]) => pattern.test(code))?.[0] === subject
+    )
+    if (!worst) return finding
+    return { ...finding, state: worst.severity === "info" ? "note" : "bad", detail: worst.summary ?? worst.message }
+  }
   const checks = [
     check(phrases.reports, "flag", "reports", reports()),
     check(texts.integrations, "bolt", "integrations", integrations()),
-    check(texts.backup, "archive", "backup", backup()),
-    check(phrases.mail.title, "mail", "mail", mail()),
+    check(texts.backup, "archive", "backup", judged("backup", backup())),
+    check(phrases.mail.title, "mail", "mail", judged("mail", mail())),
     check(phrases.calls.title, "phone", "calls", calls()),
-    check(texts.storage, "folder", "cluster", cluster.then(storage)),
-    check(phrases.cluster, "server", "cluster", cluster.then(health)),
-    check(texts.version, "info", "cluster", cluster.then(version)),
+    check(texts.storage, "folder", "people?sort=file_bytes&descending=true", judged("storage", cluster.then(storage))),
+    check(phrases.cluster, "server", "cluster", judged(undefined, cluster.then(health))),
+    check(texts.version, "info", "cluster", judged("version", cluster.then(version))),
   ]
   return element(
     "div.admin-overview",
     {},
+    warnings,
     element("ul.figures", {}, figures),
     element("h2", {}, texts.status),
     element("ul.findings", {}, checks),
@@ -142,48 +157,34 @@ async function calls() {
 }
 
 /** @type {(cluster: Cluster) => Promise<Finding>} */
-async function storage({ nodes, warnings = [] }) {
+async function storage({ nodes }) {
   const { used, quota } = (await get("/v1/files/usage")).workspace
   /** @param {number} size */
   const size = (size) => sizeOf({ size })
   const free = nodes.flatMap(({ usage }) => usage?.disk_free_bytes ?? [])
-  const lacksDisk = warnings.some(({ code }) => code === "disk")
   return {
-    state: lacksDisk || (quota && used >= quota * nearlyFull) ? "bad" : "good",
+    state: "good",
     text: quota ? texts.filesUseOf(size(used), size(quota)) : texts.filesUse(size(used)),
     detail: free.length > 0 && (free.length > 1 ? texts.freeOnFullest : texts.freeOnDisk)(size(Math.min(...free))),
   }
 }
 
 /** @type {(cluster: Cluster) => Finding} */
-function health({ nodes, shards, survives, warnings = [] }) {
+function health({ nodes, survives }) {
   const members = nodes.filter(({ state }) => state !== "removed")
-  /** @type {Array<{ condition: string }>} */
-  const judged = judgeShards(members, shards)
-  const stopped = judged.filter(({ condition }) => condition === "stopped").length
-  const [wrong, ...more] = [
-    stopped && phrases.clusterPage.stopped(stopped, judged.length),
-    ...troubles(members, judged),
-  ]
-    .filter(Boolean)
-  if (wrong) return { state: "bad", text: wrong, detail: more.join(" ") }
-  /** @type {Record<string, string>} */
-  const verdicts = phrases.clusterPage.survives
+  const down = members.filter((node) => isDown(node) || node.gossip === "left").length
   return {
-    state: warnings.length || survives === "nothing" ? "note" : "good",
-    text: texts.nodesUp(members.length),
-    detail: warnings[0]?.message ?? verdicts[survives],
+    state: survives === "nothing" ? "note" : "good",
+    text: down ? phrases.nodesDown(down) : texts.nodesUp(members.length),
+    detail: phrases.clusterPage.survives[survives],
   }
 }
 
 /** @type {(cluster: Cluster) => Promise<Finding>} */
-async function version({ versions, nodes }) {
+async function version({ versions }) {
   const release = await get("/v1/admin/version").catch((
     problem,
   ) => (isTooNew(problem) ? null : Promise.reject(problem)))
   const text = `Roost ${release?.version ?? ""}`
-  const isMixed = nodes.some((node) => node.state !== "removed" && node.versions.highest > versions.supported)
-  if (isMixed) return { state: "note", text, detail: texts.upgradeRuns }
-  if (versions.supported > versions.active) return { state: "note", text, detail: texts.upgradeWaits }
   return { state: "good", text, detail: texts.dataVersion(versions.active) }
 }

@@ -86,6 +86,7 @@ async function describe({ id, type, actor_id, channel_id, message_id, message: t
     script_token: phrases.reasonScriptToken,
     hold_released: phrases.reasonHoldReleased,
     hold_ending: phrases.reasonHoldEnding,
+    server_fault: phrases.reasonServerFault,
   }[type]
   if (type === "call") text = callText ?? phrases.incomingCall
   const who = own ?? plainName(message && type !== "call" ? people.authorOf(message) : people.get(actor_id))
@@ -97,7 +98,7 @@ async function describe({ id, type, actor_id, channel_id, message_id, message: t
       ? phrases.inChannel(who, channel.name)
       : who,
     body: [...(text || (message ? plainText(message) : ""))].slice(0, bodyMax).join(""),
-    hash: message ? addressOf(message) : "#/inbox",
+    hash: message ? addressOf(message) : type === "server_fault" ? "#/admin/overview" : "#/inbox",
     publicBody: type === "call" ? text : undefined,
   }
 }

@@ -17,6 +17,7 @@ import { alertsSection } from "./alerts.js"
 import { displaySection, languageSection } from "./appearance.js"
 import { devicesSection } from "./devices.js"
 import { digestSection, emailSection } from "./email.js"
+import { filesSection } from "./files.js"
 import { privacySection, writingSection } from "./messages.js"
 import { notificationsSection } from "./notifications.js"
 import { passwordSection } from "./password.js"
@@ -28,6 +29,7 @@ const parts = {
   notifications: { drawing: "bell", sections: [notificationsSection, alertsSection, devicesSection, digestSection] },
   appearance: { drawing: "eye", sections: [displaySection, languageSection] },
   messages: { drawing: "reply", sections: [writingSection, privacySection] },
+  files: { drawing: "folder", sections: [filesSection] },
   calls: { drawing: "phone", sections: [callDevicesSection] },
   security: { drawing: "lock", sections: [passwordSection, secondFactorSection, identitiesSection, sessionsSection] },
   integrations: { drawing: "bolt", sections: [botsSection], isForMembers: true },

@@ -149,7 +149,7 @@ final class ArchiveRepairs {
         replica.failEverything()
         self.host.replicas[Int(shard.rawValue)] = nil
         self.host.observer?.replicaDetached(shard)
-        self.host.refuse(shard, refusal.recovered, "\(problem); \(refusal.description)")
+        self.host.refuse(shard, refusal.recovered, refusal.state, "\(problem); \(refusal.description)")
     }
 
     // MARK: Attempts

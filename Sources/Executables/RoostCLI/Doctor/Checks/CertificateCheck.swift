@@ -1,3 +1,4 @@
+import ChatService
 import ClientProtocol
 import ClusterModel
 import Deployment
@@ -9,6 +10,7 @@ import NIOPosix
 import NIOSSL
 import RoostNode
 import RouteKit
+import Routing
 
 /// The certificate for clients: the one in the files, and the one that the node serves.
 struct CertificateCheck: DoctorCheck {
@@ -19,7 +21,6 @@ struct CertificateCheck: DoctorCheck {
         address.
         """
 
-    private static let warningSeconds = 14 * 86_400
     private static let managedAdvice = "The node's log says why it is not renewed."
 
     func run(_ subject: DoctorSubject) async throws -> [Finding] {
@@ -83,8 +84,8 @@ struct CertificateCheck: DoctorCheck {
             return .failure("The certificate is not valid before \(text(start)).", advice: "Check the clock.")
         }
         guard now < end else { return .failure("The certificate expired at \(text(end)).", advice: advice) }
-        // Renewal is due with a third of the lifetime left, so a short-lived certificate warns only after that.
-        guard end - now >= min(Self.warningSeconds, (end - start) / 4) else {
+        let times = [start, end].map { Timestamp(milliseconds: Int64($0) * 1_000) }
+        guard WarningKind(certificateFrom: times[0], to: times[1], at: .wallClock) == nil else {
             return .warning("The certificate expires soon, at \(text(end)).", advice: advice)
         }
         return .ok("The certificate is valid until \(text(end)).")

@@ -9,9 +9,8 @@ import RoostNode
 struct NodeCheck: DoctorCheck {
     let name = "node"
     let about = """
-        Fails if the node is not ready, its disk is slow or full, a shard is refused or damaged, or another program \
-        has its port. Warns if it is not running, if replicas are behind or slow, or of trouble with mail, push or \
-        the bucket.
+        Fails if the node is not ready, or another program has its port. Warns if it is not running, if its replicas \
+        are behind, or of trouble with push.
         """
 
     func run(_ subject: DoctorSubject) -> [Finding] {
@@ -50,25 +49,12 @@ struct NodeCheck: DoctorCheck {
 
     private static func faults(in body: JSONObject) -> [Finding] {
         var findings: [Finding] = []
-        if let disk = body["disk"]?.asString, ["slow", "full"].contains(disk) {
-            findings.append(
-                .failure("The node's disk is \(disk).", advice: "See \"A node's disk is \(disk)\" in the runbook."))
+        if let count = body["shards"]?.asObject?["behind"]?.asInteger, count > 0 {
+            let advice = "See \"Replicas stay damaged or behind\" in the runbook."
+            findings.append(.warning("Replicas that are behind: \(count).", advice: advice))
         }
-        let sections: [(String, String)] = [
-            ("refused", "A shard is refused"), ("damaged", "A shard is damaged"),
-            ("behind", "Replicas stay damaged or behind"), ("slow", "A shard's file is slow"),
-        ]
-        for (state, section) in sections {
-            guard let count = body["shards"]?.asObject?[state]?.asInteger, count > 0 else { continue }
-            findings.append(
-                Finding(
-                    status: ["behind", "slow"].contains(state) ? .warning : .failure,
-                    message: "Replicas that are \(state): \(count).",
-                    advice: "See \"\(section)\" in the runbook."))
-        }
-        for (service, page) in [("mail", "mail"), ("push", "push"), ("bucket", "files")] {
-            guard let state = body[service]?.asString, !["ok", "off"].contains(state) else { continue }
-            findings.append(.warning("The node reports for \(service): \(state)", advice: "See docs/admin/\(page).md."))
+        if let state = body["push"]?.asString, !["ok", "off"].contains(state) {
+            findings.append(.warning("The node reports for push: \(state)", advice: "See docs/admin/push.md."))
         }
         return findings
     }

@@ -1,12 +1,12 @@
 import Foundation
 
 /// Bytes as people read them: three digits at most before the unit.
-struct FileSize: CustomStringConvertible {
+package struct FileSize: CustomStringConvertible {
     private let bytes: UInt64
 
-    init(_ bytes: UInt64) { self.bytes = bytes }
+    package init(_ bytes: UInt64) { self.bytes = bytes }
 
-    var description: String {
+    package var description: String {
         guard self.bytes >= 1_000 else { return "\(self.bytes) bytes" }
         var (value, unit) = (Double(self.bytes) / 1_000, 0)
         let units = ["kB", "MB", "GB", "TB", "PB"]

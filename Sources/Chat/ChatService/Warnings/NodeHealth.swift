@@ -1,0 +1,41 @@
+import ClusterModel
+
+/// What only a node itself can say about its health. Nothing here is secret.
+package struct NodeHealth: Sendable, Hashable, Wire {
+    /// A setting that must have the same value on all nodes.
+    package struct Setting: Sendable, Hashable, Wire {
+        let name: String
+        let value: String
+
+        package init(_ name: String, _ value: String) {
+            self.name = name
+            self.value = value
+        }
+
+        package func encode(into writer: inout ByteWriter) {
+            writer.write(self.name)
+            writer.write(self.value)
+        }
+
+        package init(from reader: inout ByteReader) throws(WireError) {
+            self.init(try reader.read(), try reader.read())
+        }
+    }
+
+    let warnings: [ClusterWarning]
+    let settings: [Setting]
+
+    package init(warnings: [ClusterWarning], settings: [Setting] = []) {
+        self.warnings = warnings
+        self.settings = settings
+    }
+
+    package func encode(into writer: inout ByteWriter) {
+        writer.write(self.warnings)
+        writer.write(self.settings)
+    }
+
+    package init(from reader: inout ByteReader) throws(WireError) {
+        self.init(warnings: try reader.readArray(), settings: try reader.readArray())
+    }
+}

@@ -1,0 +1,25 @@
+// @ts-check
+// The server's list of what needs an operator. Its texts are English, like the runbook.
+
+import { anchorOf, linkOf, runbookPath } from "../../state/manual.js"
+import { phrases } from "../../all-phrases.js"
+import { element } from "../widgets/element.js"
+
+/** @import { ClusterStatus } from "../../../types/api.js" */
+
+/**
+ * A node of an older release sends only `code` and `message`.
+ * @param {ClusterStatus["warnings"][number]} warning
+ */
+export function warningRow({ name, severity = "warning", summary, remedy, runbook, message }) {
+  const href = runbook && linkOf(runbookPath, `#${anchorOf(runbook)}`, true)
+  const text = name
+    ? [element("code", {}, name), ` ${summary}.`, element("br"), `${remedy} `, element("a", { href }, runbook)]
+    : message
+  return element(
+    "li",
+    { "data-severity": severity },
+    element("strong", {}, phrases.clusterPage.severities[severity] ?? severity),
+    element("span", { lang: "en" }, text),
+  )
+}
