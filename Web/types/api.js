@@ -128,7 +128,7 @@
  *   message_id: string | null,
  *   read: boolean,
  *   text?: string,
- *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "call" | "provisioning_stopped" | "script_token" | "report" | "approval" | "hold_released" | "hold_ending",
+ *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "call" | "provisioning_stopped" | "script_token" | "report" | "approval" | "hold_released" | "hold_ending" | "server_fault",
  * }} Notification
  */
 
@@ -136,11 +136,13 @@
  * @typedef {{
  *   cluster_id: string | null,
  *   epoch: number,
+ *   healthy: boolean,
  *   nodes: Array<ClusterNode>,
+ *   public_url: string | null,
  *   shards: Array<ClusterShard>,
  *   survives: "zone" | "node" | "nothing",
  *   versions: { active: number, supported: number | null },
- *   warnings: Array<{ code: "shards_unavailable" | "nodes_down" | "overloaded" | "clock" | "disk" | "bucket" | "backup_differs" | "zone_missing" | "one_zone" | "two_zones" | "zone_unbalanced" | "zone_violations" | "too_few_shards" | "shard_too_large", message: string }>,
+ *   warnings: Array<{ code: "backup_differs" | "backup_failing" | "backup_problem" | "bucket" | "certificate_critical" | "certificate_expiring" | "certificate_missing" | "chunks_missing" | "clock" | "crashed" | "damage_lost_history" | "damage_lost_log_entries" | "damage_lost_state" | "damage_refused_file" | "damage_repair_by_peer" | "damage_repairing" | "damage_stopped_at_lost_history" | "damage_unknown" | "damage_waiting_for_archive" | "deprovisioning_stopped" | "disk" | "file_quota_low" | "mail_failing" | "nodes_changing" | "nodes_down" | "one_zone" | "overloaded" | "scanner_down" | "scrub_conflict" | "settings_differ" | "shard_too_large" | "shards_unavailable" | "too_few_shards" | "two_zones" | "under_replicated" | "upgrade_waiting" | "uploads_refused" | "zone_missing" | "zone_unbalanced" | "zone_violations", message: string, name: string, remedy: string, runbook: string, severity: "fault" | "warning" | "info", summary: string }>,
  * }} ClusterStatus
  */
 
@@ -199,10 +201,11 @@
  * @typedef {{
  *   available: boolean,
  *   bytes: number | null,
+ *   damage_state: "repair_by_peer" | "waiting_for_archive" | "repairing" | "unknown" | "stopped_at_lost_history" | "lost_history" | "lost_log_entries" | "refused_file" | "lost_state" | null,
  *   id: number,
  *   ideal: Array<string>,
  *   leader: string | null,
- *   replicas: Array<{ alive: boolean, checksums: boolean | null, damage: string | null, index_behind: boolean, index_migrating: boolean, lag: number | null, node_id: string, role: "voter" | "learner" }>,
+ *   replicas: Array<{ alive: boolean, checksums: boolean | null, damage: string | null, damage_state: "repair_by_peer" | "waiting_for_archive" | "repairing" | "unknown" | "stopped_at_lost_history" | "lost_history" | "lost_log_entries" | "refused_file" | "lost_state" | null, index_behind: boolean, index_migrating: boolean, lag: number | null, node_id: string, role: "voter" | "learner" }>,
  *   scrub: { at: string, result: "ok" | "repaired" | "conflict" } | null,
  *   scrub_pending: boolean,
  *   term: number,
