@@ -1598,7 +1598,7 @@ export default {
     openReports: (number) =>
       count(number, { one: "# gemeldete Nachricht wartet", other: "# gemeldete Nachrichten warten" }),
     notBackedUp: "Dieser Workspace wird nicht gesichert.",
-    withoutMail: "Niemand kann sein Passwort selbst zurücksetzen.",
+    withoutMail: "Niemand kann sein Passwort selbst zurücksetzen. Administratoren erhalten keine E-Mail bei Störungen.",
     storage: "Speicher",
     filesUse: (used) => `Dateien belegen ${used}`,
     filesUseOf: (used, all) => `Dateien belegen ${used} von ${all}`,

@@ -1203,7 +1203,7 @@ export default {
     openReports: (number) =>
       count(number, { one: "# reported message is waiting", other: "# reported messages are waiting" }),
     notBackedUp: "This workspace is not backed up.",
-    withoutMail: "People cannot reset their own passwords.",
+    withoutMail: "People cannot reset their own passwords. Administrators get no email about faults.",
     storage: "Storage",
     filesUse: (used) => `Files use ${used}`,
     filesUseOf: (used, all) => `Files use ${used} of ${all}`,

@@ -1577,7 +1577,8 @@ const phrases = {
     openReports: (number) =>
       count(number, { one: "# mensaje denunciado está pendiente", other: "# mensajes denunciados están pendientes" }),
     notBackedUp: "Este espacio de trabajo no tiene copia de seguridad.",
-    withoutMail: "Las personas no pueden restablecer su propia contraseña.",
+    withoutMail:
+      "Las personas no pueden restablecer su propia contraseña. Los administradores no reciben correos sobre fallos.",
     storage: "Almacenamiento",
     filesUse: (used) => `Los archivos ocupan ${used}`,
     filesUseOf: (used, all) => `Los archivos ocupan ${used} de ${all}`,

@@ -1597,7 +1597,8 @@ const phrases = {
     openReports: (number) =>
       count(number, { one: "# message signalé est en attente", other: "# messages signalés sont en attente" }),
     notBackedUp: "Cet espace de travail n’est pas sauvegardé.",
-    withoutMail: "Personne ne peut réinitialiser son propre mot de passe.",
+    withoutMail:
+      "Personne ne peut réinitialiser son propre mot de passe. Les administrateurs ne reçoivent aucun e-mail en cas de panne.",
     storage: "Stockage",
     filesUse: (used) => `Les fichiers occupent ${used}`,
     filesUseOf: (used, all) => `Les fichiers occupent ${used} sur ${all}`,

@@ -1539,7 +1539,7 @@ export default {
     privateChannels: (number) => `非公開: ${number}`,
     openReports: (number) => count(number, { other: "未対応の報告が # 件あります" }),
     notBackedUp: "このワークスペースはバックアップされていません。",
-    withoutMail: "メンバーは自分でパスワードを再設定できません。",
+    withoutMail: "メンバーは自分でパスワードを再設定できません。障害が発生しても管理者にメールは届きません。",
     storage: "ストレージ",
     filesUse: (used) => `ファイルの使用量: ${used}`,
     filesUseOf: (used, all) => `ファイルの使用量: ${used} / ${all}`,

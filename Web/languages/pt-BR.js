@@ -1567,7 +1567,7 @@ const phrases = {
     openReports: (number) =>
       count(number, { one: "# mensagem denunciada está pendente", other: "# mensagens denunciadas estão pendentes" }),
     notBackedUp: "Este workspace não tem backup.",
-    withoutMail: "As pessoas não podem redefinir a própria senha.",
+    withoutMail: "As pessoas não podem redefinir a própria senha. Os administradores não recebem e-mails sobre falhas.",
     storage: "Armazenamento",
     filesUse: (used) => `Os arquivos usam ${used}`,
     filesUseOf: (used, all) => `Os arquivos usam ${used} de ${all}`,

@@ -1495,7 +1495,7 @@ const phrases = {
     privateChannels: (number) => `${number} 个私密频道`,
     openReports: (number) => count(number, { other: "# 条被举报的消息待处理" }),
     notBackedUp: "此工作区没有备份。",
-    withoutMail: "用户无法自行重置密码。",
+    withoutMail: "用户无法自行重置密码。管理员不会收到故障邮件。",
     storage: "存储",
     filesUse: (used) => `文件已使用 ${used}`,
     filesUseOf: (used, all) => `文件已使用 ${used}，共 ${all}`,

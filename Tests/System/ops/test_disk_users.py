@@ -48,7 +48,7 @@ def test_the_overview_leads_to_the_person_who_then_deletes_a_file(alone):
     with Browser(alone.http) as page:
         page.sign_in("zoe")
         page.go("#/admin/overview")
-        page.click("Storage", ".findings a")
+        page.find(".findings a", "Storage").click()
         page.sees("902", "tbody tr:first-child")
         page.go("#/settings/files")
         page.sees("file-900000.bin", ".own-files tbody tr:first-child")

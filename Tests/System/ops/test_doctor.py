@@ -172,7 +172,8 @@ def test_the_node_and_doctor_name_a_file_of_the_wrong_owner():
 @pytest.mark.long
 def test_certificate_files_are_checked(unstarted, tmp_path):
     certificate, other = Certificate(tmp_path), Certificate(tmp_path, "other")
-    for days, status, words in [((-1, 89), "ok", "valid until"), ((-85, 5), "warning", "expires soon"),
+    for days, status, words in [((-1, 89), "ok", "valid until"), ((-80, 10), "warning", "expires soon"),
+                                ((-85, 5), "failure", "expires soon"),
                                 ((-90, -1), "failure", "expired"), ((1, 90), "failure", "not valid before")]:
         redate(certificate, *days)
         Report(*unstarted, *certificate.options).expect("certificate", status, words)

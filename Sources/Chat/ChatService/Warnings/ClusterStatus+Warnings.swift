@@ -172,7 +172,7 @@ extension BackupStatus {
             return [ClusterWarning(.backupProblem, "the backup has made no point for \(lag / 3_600) h")] + problems
         }
         guard self.state == .failing else { return problems }
+        // The other problems mostly have the same cause.
         return [ClusterWarning(.backupFailing, "the backup is failing: \(self.error ?? "no cause is known")")]
-            + problems
     }
 }

@@ -51,10 +51,10 @@ struct FaultWatch: Sendable {
         try await self.router.perform(change)
         guard change.notifies else { return }
         // The fault may have ended when somebody follows the notice.
-        for warning in warnings where warning.kind.severity != .info {
-            self.context.logger.warning(
-                "Notified the administrators",
-                metadata: ["name": "\(warning.kind.rawValue)", "summary": "\(warning.summary)"])
+        let present = warnings.filter { $0.kind.severity != .info }.prefix(20).map {
+            "\($0.kind.rawValue): \($0.summary)"
         }
+        self.context.logger.warning(
+            "Notified the administrators", metadata: ["warnings": "\(present.joined(separator: "; "))"])
     }
 }

@@ -90,9 +90,10 @@ struct HealthReporter: Sendable {
             return self.context.settings.acme == nil ? nil : (.certificateMissing, "\(self.name) has no certificate")
         }
         guard let kind = WarningKind(certificateFrom: start, to: end, at: .wallClock) else { return nil }
+        let time = CalendarTime(end).text.prefix(16).replacing("T", with: " at ")
         return (
             kind,
-            "the certificate of \(self.name) \(end > .wallClock ? "expires" : "expired") at \(CalendarTime(end).text)"
+            "the HTTPS certificate on node \(self.name) \(end > .wallClock ? "expires" : "expired") on \(time) UTC"
         )
     }
 

@@ -113,6 +113,7 @@ const columns = [
   },
   {
     title: texts.lastActive,
+    kind: "activity",
     sort: "last_active",
     isHighestFirst: true,
     cell: ({ last_active_at, erased }) =>
@@ -120,7 +121,7 @@ const columns = [
   },
   {
     title: phrases.files,
-    kind: "number",
+    kind: "number sizes",
     sort: "file_bytes",
     isHighestFirst: true,
     cell: ({ file_bytes }) => (file_bytes ? sizeOf({ size: file_bytes }) : "–"),

@@ -12,7 +12,7 @@ import { briefTime } from "../widgets/times.js"
 import { readCalls } from "./calls.js"
 import { isDown } from "./cluster-health.js"
 import { isTooNew, tile } from "./table.js"
-import { warningRow } from "./warnings.js"
+import { sentence, warningRow } from "./warnings.js"
 
 /** @typedef {{ state: "good" | "note" | "bad", text: string, detail?: string | false }} Finding */
 
@@ -54,7 +54,8 @@ export function overviewPart() {
       Object.entries(subjects).find(([, pattern]) => pattern.test(code))?.[0] === subject
     )
     if (!worst) return finding
-    return { ...finding, state: worst.severity === "info" ? "note" : "bad", detail: worst.summary ?? worst.message }
+    const detail = worst.summary ? sentence(worst.summary) : worst.message
+    return { ...finding, state: worst.severity === "info" ? "note" : "bad", detail }
   }
   const checks = [
     check(phrases.reports, "flag", "reports", reports()),

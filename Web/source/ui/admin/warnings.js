@@ -8,18 +8,28 @@ import { element } from "../widgets/element.js"
 /** @import { ClusterStatus } from "../../../types/api.js" */
 
 /**
+ * A summary may begin with a node's name, which keeps its case.
+ * @param {string} summary
+ */
+export const sentence = (summary) => `${summary.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase())}.`
+
+/**
  * A node of an older release sends only `code` and `message`.
  * @param {ClusterStatus["warnings"][number]} warning
  */
 export function warningRow({ name, severity = "warning", summary, remedy, runbook, message }) {
   const href = runbook && linkOf(runbookPath, `#${anchorOf(runbook)}`, true)
   const text = name
-    ? [element("code", {}, name), ` ${summary}.`, element("br"), `${remedy} `, element("a", { href }, runbook)]
+    ? [
+      element("p", {}, sentence(summary)),
+      element("p", {}, remedy),
+      element("p.quiet", {}, element("code", {}, name), " · Runbook: ", element("a", { href }, runbook)),
+    ]
     : message
   return element(
     "li",
     { "data-severity": severity },
     element("strong", {}, phrases.clusterPage.severities[severity] ?? severity),
-    element("span", { lang: "en" }, text),
+    element("div", { lang: "en" }, text),
   )
 }

@@ -16,9 +16,9 @@ import Routing
 struct CertificateCheck: DoctorCheck {
     let name = "certificate"
     let about = """
-        Fails if the certificate is expired, not valid yet, or not the key's. Warns if less than 14 days and less \
-        than a quarter of its lifetime are left, if the node serves another one, or of plain HTTP on a public \
-        address.
+        Warns if less than 14 days and less than a quarter of the certificate's lifetime are left, if the node serves \
+        another one, or of plain HTTP on a public address. Fails at half that time, or if the certificate is not \
+        valid yet, or not the key's.
         """
 
     private static let managedAdvice = "The node's log says why it is not renewed."
@@ -85,8 +85,9 @@ struct CertificateCheck: DoctorCheck {
         }
         guard now < end else { return .failure("The certificate expired at \(text(end)).", advice: advice) }
         let times = [start, end].map { Timestamp(milliseconds: Int64($0) * 1_000) }
-        guard WarningKind(certificateFrom: times[0], to: times[1], at: .wallClock) == nil else {
-            return .warning("The certificate expires soon, at \(text(end)).", advice: advice)
+        if let kind = WarningKind(certificateFrom: times[0], to: times[1], at: .wallClock) {
+            let message = "The certificate expires soon, at \(text(end))."
+            return Finding(status: kind.severity == .fault ? .failure : .warning, message: message, advice: advice)
         }
         return .ok("The certificate is valid until \(text(end)).")
     }
