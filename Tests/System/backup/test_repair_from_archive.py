@@ -185,7 +185,7 @@ def test_a_damaged_base_changes_nothing_and_the_status_says_why(site: Site, how:
     site.find_damage()
     site.wait_for_status(UNUSABLE)
     if how == "a flipped bit":
-        site.wait_for_status("Give up damaged history")
+        site.wait_for_status("give up the damaged history")
     else:
         until(lambda: ok(cleartext.get(site.node.http + "/ready"))["shards"]["refused"] == 1, 60, "the refusal")
         assert set(rot.shard_file(site.node, site.shard).read_bytes()) == {0xA5}

@@ -111,7 +111,7 @@ def check_refuses_only_the_damage(aged, ada, shard):
     told = until(lambda: [text for text in rot.damage(ada, shard) if "cannot read events" in text], 30, "the status")
     first, last = map(int, re.search(rf"events (\d+) to (\d+) of channel {aged.channel}", told[0]).groups())
     assert first <= aged.secret <= last
-    until(lambda: "Give up damaged history" in rot.ctl(ada, "status").stderr, 30, "the advice")
+    until(lambda: "give up the damaged history" in rot.ctl(ada, "status").stderr, 30, "the advice")
     sent = ada.say(aged.channel, "The channel still works")
     assert sent["seq"] > max(aged.history)
     assert ada.get(f"/v1/messages/{sent['id']}").json()["text"] == "The channel still works"

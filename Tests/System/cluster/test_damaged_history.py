@@ -106,7 +106,7 @@ class Workspace:
         return [group["emoji"] for group in ok(person.get(f"/v1/messages/{self.ids[seq]}"))["reactions"]]
 
     def wait_for_advice(self, ada: Person) -> None:
-        until(lambda: "Give up damaged history" in rot.ctl(ada, "status").stderr, 120, "the advice")
+        until(lambda: "give up the damaged history" in rot.ctl(ada, "status").stderr, 120, "the advice")
 
     def give_up(self, node: Node, status: int | None = 0) -> int:
         words = "--data", node.data, "--shards", self.shard, "--accept-data-loss", "--give-up-history"

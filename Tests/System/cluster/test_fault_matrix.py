@@ -125,7 +125,7 @@ def test_without_a_backup_lost_mentions_and_files_cost_only_themselves(single: S
     run.flip(place)
     run.node.start().wait_ready()
     until(lambda: run.damage().endswith("the replica is stopped; this history can be given up"), 120, "the advice")
-    assert "Give up damaged history" in rot.ctl(run.ada, "status").stderr
+    assert "give up the damaged history" in rot.ctl(run.ada, "status").stderr
     counts = cleartext.get(run.node.http + "/ready").json()["shards"]
     assert (counts["damaged"], counts["refused"]) == (1, 0)
     run.check_other_shards()
