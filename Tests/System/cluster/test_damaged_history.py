@@ -361,6 +361,11 @@ def test_a_follower_answers_a_search_that_the_leader_cannot(old: Workspace) -> N
         return response.status_code == 200
 
     with old.stopped(3) as (cluster, ada):
+        # A busy node puts off indexing, and could not finish it with a damaged file.
+        for node in cluster.start().nodes:
+            until(lambda node=node: len(rot.query(old.file(node), "SELECT 1 FROM search_entry")) == MESSAGES, 180)
+        for node in cluster.nodes:
+            old.stop(node)
         # Whichever node leads cannot read one of the three messages.
         for node, number in zip(cluster.nodes, numbers, strict=True):
             file, text = old.file(node), f"old {number}"

@@ -209,7 +209,7 @@ def test_three_full_nodes_show_in_the_status_and_are_emptied():
 
         fill(nodes, ada, room)
         assert usages(ada) == [("full", "held")] * 3
-        assert status(ada).stderr.count("is full") == 3
+        assert status(ada).stderr.count("[fault: disk_full]") == 3
         check_problem(sign_in(nodes[1]), 507, "disk_full")
 
         for node in nodes:
