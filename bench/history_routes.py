@@ -63,6 +63,7 @@ MEMBER = (
     "/v1/files/{file}/download?redirect=false",
     "/v1/files/{file}/thumbnail?redirect=false",
     "/v1/files/usage",
+    "/v1/users/me/files",
     "/v1/users?limit=200",
     "/v1/users/{user}",
     "/v1/users/me",
