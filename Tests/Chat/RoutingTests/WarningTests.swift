@@ -42,6 +42,25 @@ import Testing
             Set(ClusterStatus(cluster: nil, epoch: .zero, nodes: [], shards: [shard]).warnings.map(\.kind)) == [kind])
     }
 
+    static func kinds(_ replicas: ClusterStatus.ReplicaStatus...) -> [WarningKind] {
+        let shard = ClusterStatus.Shard(id: ShardID(3), leader: replicas[0].node, term: .zero, replicas: replicas)
+        return ClusterStatus(cluster: nil, epoch: .zero, nodes: [], shards: [shard]).warnings.map(\.kind)
+    }
+
+    @Test func `a peer that is down is no intact copy`() {
+        let kinds = Self.kinds(
+            .init(node: StatusRuleTests.node(0), isVoter: true, lag: 0, damage: "this history can be given up"),
+            .init(node: StatusRuleTests.node(1), isVoter: true, isAlive: false, lag: nil))
+        #expect(kinds == [.shardsUnavailable, .damageUnknown])
+    }
+
+    @Test(arguments: [(false, 23, false), (false, 25, true), (true, 2, true)])
+    func `a backup that stays at its start warns`(hasPoint: Bool, hours: UInt64, warns: Bool) {
+        var status = BackupStatus(.starting, point: hasPoint ? .zero : nil)
+        status.lagSeconds = hours * 3_600
+        #expect(status.warnings.map(\.kind) == (warns ? [.backupProblem] : []))
+    }
+
     @Test(
         arguments: [
             (.active, "alive", []), (.removed, "dead", []), (.active, "left", [.nodesDown]),

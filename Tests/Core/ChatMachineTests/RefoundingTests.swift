@@ -38,6 +38,14 @@ extension Rig {
         return rig
     }
 
+    @Test func `the new cluster has been notified of no fault`() throws {
+        var rig = Rig.directory(.invite)
+        let ledger = FaultLedger(version: 1, entries: [.init(key: "backup_failing")])
+        #expect(rig.apply(PutFaultLedger(ledger, notifies: false)) == .done)
+        try rig.refound()
+        #expect(rig.machine.directory.faults == FaultLedger())
+    }
+
     @Test func `the directory gets new keys and a new incarnation, and forgets its nodes`() throws {
         var rig = Rig.directory(.closed)
         let address = PeerAddress(host: "127.0.0.1", port: 1)

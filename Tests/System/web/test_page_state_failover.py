@@ -22,6 +22,7 @@ window.fetch = async (...request) => {
   const response = await real(...request)
   if (!response.url.endsWith("/v1/cluster")) return response
   const status = await response.json()
+  delete status.healthy // As from release 0.9, which has no warning about damage.
   status.shards[3].replicas[0].damage = "page 7 is damaged"
   status.shards[1].replicas[0].index_behind = status.shards[2].replicas[0].index_behind = true
   return Response.json(status)
@@ -188,6 +189,8 @@ def test_an_administrator_checks_the_data_and_sees_damage():
             page.sees("The search indexes of 2 shards are catching up.", ".integrity")
             page.sees("page 7 is damaged", ".integrity .caution")
             assert "Restore" not in page.find(".integrity").text
+            page.go("#/admin/overview")
+            page.sees("1 shard is damaged.", ".findings [data-state=bad]")
 
 
 def test_history_that_the_server_refuses_says_why():

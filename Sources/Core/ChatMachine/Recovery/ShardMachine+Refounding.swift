@@ -80,6 +80,7 @@ extension ShardMachine {
 
     private mutating func refoundDirectory(_ plan: Refounding, _ later: ShardMachine?, _ effects: inout ApplyEffects) {
         self.forgetNodes(&effects)
+        self.forgetFaults(&effects)
         self.inheritBotTokens(plan, later, &effects)
         if let later, later.directory.scim.token?.digest != self.directory.scim.token?.digest {
             self.revokeSCIMToken(by: nil, &effects)
@@ -118,6 +119,13 @@ extension ShardMachine {
         }
         self.registry.nodes = []
         self.raiseEpoch(&effects)
+    }
+
+    /// A notice about the old cluster must not put off one about the new.
+    private mutating func forgetFaults(_ effects: inout ApplyEffects) {
+        guard self.directory.faults != FaultLedger() else { return }
+        self.directory.faults = FaultLedger()
+        self.record(.delete(kind: .faultLedger, key: []), &effects)
     }
 
     /// A token that was replaced after the point stays replaced. Its successor works only if whoever issued it could have

@@ -53,17 +53,24 @@ struct HealthReporter: Sendable {
     /// These reads could wait for a stopped shard, which is a fault already.
     func workspaceWarnings(_ status: ClusterStatus) async -> [ClusterWarning] {
         guard status.shards.first(where: { $0.id == .directory })?.isAvailable == true else { return [] }
+        async let quota = status.shards.allSatisfy(\.isAvailable) ? self.quotaWarnings() : []
         var warnings = await self.features.service.backupStatus().warnings
         if self.router.directory.accounts.scimActivity.stop(at: .wallClock) != nil {
             warnings.append(ClusterWarning(.deprovisioningStopped, "the SCIM token is lost or revoked"))
         }
-        if let quota = self.context.settings.workspaceFileQuota?.bytes, status.shards.allSatisfy(\.isAvailable),
-            let used = try? await self.features.actions.fileBytes(of: nil), used >= quota / 10 * 9
-        {
-            warnings.append(
-                ClusterWarning(.fileQuotaLow, "files use \(FileSize(used)) of the workspace's \(FileSize(quota))"))
+        return await warnings + quota
+    }
+
+    private func quotaWarnings() async -> [ClusterWarning] {
+        guard let quota = self.context.settings.workspaceFileQuota?.bytes else { return [] }
+        do {
+            let used = try await self.features.actions.fileBytes(of: nil)
+            guard used >= quota / 10 * 9 else { return [] }
+            return [ClusterWarning(.fileQuotaLow, "files use \(FileSize(used)) of the workspace's \(FileSize(quota))")]
+        } catch {
+            self.context.logger.notice("Cannot check the file quota", metadata: ["error": "\(error)"])
+            return []
         }
-        return warnings
     }
 
     private var space: Finding? {

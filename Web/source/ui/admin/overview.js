@@ -10,7 +10,7 @@ import { element } from "../widgets/element.js"
 import { icon } from "../widgets/icons.js"
 import { briefTime } from "../widgets/times.js"
 import { readCalls } from "./calls.js"
-import { isDown } from "./cluster-health.js"
+import { isDown, judgeShards, troubles } from "./cluster-health.js"
 import { isTooNew, tile } from "./table.js"
 import { sentence, warningRow } from "./warnings.js"
 
@@ -171,12 +171,14 @@ async function storage({ nodes }) {
 }
 
 /** @type {(cluster: Cluster) => Finding} */
-function health({ nodes, survives }) {
+function health({ nodes, shards, survives, healthy }) {
   const members = nodes.filter(({ state }) => state !== "removed")
   const down = members.filter((node) => isDown(node) || node.gossip === "left").length
+  // The warnings of release 0.9 omit damage and nodes that are down.
+  const [trouble] = healthy === undefined ? troubles(members, judgeShards(members, shards)) : []
   return {
-    state: survives === "nothing" ? "note" : "good",
-    text: down ? phrases.nodesDown(down) : texts.nodesUp(members.length),
+    state: trouble ? "bad" : survives === "nothing" ? "note" : "good",
+    text: trouble ?? (down ? phrases.nodesDown(down) : texts.nodesUp(members.length)),
     detail: phrases.clusterPage.survives[survives],
   }
 }
