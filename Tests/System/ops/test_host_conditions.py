@@ -1,12 +1,11 @@
 """What real machines do to a node: the modes of volumes and secrets, foreign variables, a wrong key, a stalled disk."""
-import socket
-
 import pytest
 from roostkit import cleartext
 from roostkit.archives import roost
 from roostkit.load import until
 from roostkit.nodes import Cluster, free_ports
 from roostkit.rest import register
+from roostkit.volumes import stall
 
 OPTIONS = ("--registration", "open", "--rate-limits", "off", "--shards", "16")
 KEYS_DIFFER = "The cluster keys differ"
@@ -60,14 +59,6 @@ def test_a_node_with_the_wrong_key_says_so():
         until(lambda: KEYS_DIFFER in second.tail(100), 60, "the log line")
         assert fingerprint in second.tail(100)
         until(lambda: f"{first.peer} has a different cluster key" in cleartext.get(second.http + "/ready").text)
-
-
-def stall(node, milliseconds):
-    with socket.socket(socket.AF_UNIX) as control:
-        control.settimeout(30)
-        control.connect(node.environment["ROOST_CHAOS_SOCKET"])
-        control.sendall(f"stall-fsync {milliseconds}\n".encode())
-        assert control.recv(100) == b"ok\n"
 
 
 def start_with_stalled_disk(cluster):

@@ -2,28 +2,18 @@
 
 import contextlib
 import json
-import os
-import signal
-import time
-from concurrent.futures import ThreadPoolExecutor
+import re
+from pathlib import Path
 
 import httpx
 import pytest
-from roostkit import mail, rot
-from roostkit.archives import OPTIONS, Archive, roost, take_point
+from roostkit import mail, warning_causes
+from roostkit.archives import OPTIONS, Archive, roost
 from roostkit.browser import Browser
-from roostkit.files import announce, chunks, complete, upload
-from roostkit.flood import Flood, keep_to_one_core
 from roostkit.load import until
 from roostkit.nodes import Cluster, free_ports
-from roostkit.rest import register
+from roostkit.rest import login, register
 from roostkit.rights import ok
-from roostkit.scanner import Scanner
-from roostkit.shards import shard_of
-from roostkit.tls import Certificate, redate, start_with_tls
-from roostkit.volumes import volume
-
-MIB = 1 << 20
 
 
 class AnyCertificate(Browser):
@@ -41,8 +31,9 @@ class Site:
     def start(self, *options):
         self.node.options += options
         self.node.environment["ROOST_QUICK_NOTICES"] = "1"
-        self.ada = register(self.node.start().wait_ready(), "ada")
-        self.room = self.ada.channel()["id"]
+        is_new = not (self.node.data / "shards").exists()
+        self.ada = (register if is_new else login)(self.node.start().wait_ready(), "ada")
+        self.room = self.ada.channel()["id"] if is_new else None
         self.page = self.enter(AnyCertificate("about:blank"))
         self.visit(self.node.http)
 
@@ -51,6 +42,10 @@ class Site:
         self.http = self.enter(httpx.Client(base_url=url, headers=self.ada.http.headers, verify=False, timeout=30))
         self.page.driver.get(url)
         self.page.sign_in("ada")
+
+    def sign_in(self):
+        self.ada = login(self.node, "ada")
+        self.http.headers = self.ada.http.headers
 
     def add(self, *options):
         node = self.cluster.add([self.node.peer])
@@ -68,7 +63,8 @@ class Site:
         return roost(*words, status=None, environment=self.environment)
 
     def doctor(self):
-        return json.loads(roost("doctor", "--json", *self.node.command()[2:], status=None).stdout)["findings"]
+        done = roost("doctor", "--json", *self.node.command()[2:], status=None, environment=self.environment)
+        return json.loads(done.stdout)["findings"]
 
     def metric(self, name):
         lines = self.http.get("/metrics").text.splitlines()
@@ -76,176 +72,22 @@ class Site:
         return float(line.split()[-1])
 
 
-def restart(node, *options):
-    node.terminate()
-    node.options += options
-    node.start().wait_ready()
-
-
-# Each function brings about the warning of its name, yields the severity, and removes the cause.
-
-
-def disk_low(site, free=150 * MIB, severity="warning"):
-    disk = site.enter(volume(site.node.folder / "volume", 2048))
-    (disk.folder / "data").mkdir(0o700)
-    site.node.data.symlink_to(disk.folder / "data")
-    site.start()
-    disk.leave(free)
-    url = announce(site.ada, site.room, "a.bin", 10)["upload"]["url"]
-    assert httpx.put(url, content=bytes(10), timeout=30).status_code == (507 if severity == "fault" else 200)
-    until(lambda: ok(site.ada.get("/v1/notifications?type=server_fault"))["items"], 25, "the notice")
-    yield severity
-    disk.empty()
-
-
-def uploads_refused(site):
-    return disk_low(site, 95 * MIB, "fault")
-
-
-def file_quota_low(site):
-    site.start("--workspace-file-quota", "1M")
-    file = upload(site.ada, site.room, "a.bin", bytes(980_000))
-    yield "warning"
-    ok(site.ada.delete(f"/v1/files/{file['id']}"))
-
-
-def certificate_expiring(site, days=10, severity="warning"):
-    certificate = Certificate(site.folder)
-
-    def serve(left):
-        redate(certificate, left - 90, left)
-        site.node.terminate()
-        start_with_tls(site.node)
-
-    site.start()
-    site.node.options += certificate.options
-    site.environment = {"ROOST_CA_FILE": str(certificate.file)}
-    serve(days)
-    site.visit(f"https://localhost:{site.node.http_port}")
-    yield severity
-    serve(80)
-
-
-def certificate_critical(site):
-    return certificate_expiring(site, 5, "fault")
-
-
-def backup_failing(site):
-    archive = Archive(site.folder)
-    site.start(*archive.serve_options())
-    take_point(site.ada)
-    with archive.unreachable():
-        site.ada.say(site.room, "This is in no point")
-        yield "fault"
-
-
-def damage_lost_log_entries(site):
-    site.start()
-    # Ada's own shard must go on serving.
-    rooms = (site.ada.channel()["id"] for _ in range(20))
-    site.room = next(room for room in rooms if shard_of(room) != shard_of(site.ada.id))
-    segment = rot.active_segment(site.node)
-    start = len(segment.read_bytes().rstrip(b"\0"))
-    for _ in range(60):
-        site.ada.say(site.room, "x" * 4000)
-    site.node.kill()
-    rot.flip(segment, (start + len(segment.read_bytes().rstrip(b"\0"))) // 2)
-    site.node.start().wait_ready()
-    yield "fault"
-    roost("node", "force-quorum", "--shards", "all", "--accept-data-loss", "--damaged", "--data", site.node.data)
-
-
-def nodes_down(site):
-    site.start()
-    _, third = site.add(), site.add()
-    site.cluster.wait_replicated(site.ada.token)
-    third.kill()
-    yield "fault"
-    third.start().wait_ready()
-
-
-def settings_differ(site):
-    site.start()
-    second = site.add("--file-size-max", "1M")
-    site.cluster.wait_replicated(site.ada.token, voters=2)
-    assert f"{second.peer}: 1M" in until(lambda: site.warning("settings_differ"))["summary"]
-    yield "warning"
-    restart(second, "--file-size-max", "1G")
-
-
-def chunks_missing(site):
-    site.start()
-    file = upload(site.ada, site.room, "a.bin", os.urandom(1000))
-    for path in chunks(site.node).values():
-        path.unlink()
-    restart(site.node)
-    yield "fault"
-    ok(site.ada.delete(f"/v1/files/{file['id']}"))
-
-
-def scanner_down(site):
-    scanner = site.enter(Scanner())
-    site.start("--clamd", scanner.address)
-    scanner.stop()
-    begun = announce(site.ada, site.room, "a.bin", 10)
-    httpx.put(begun["upload"]["url"], content=bytes(10), timeout=30).raise_for_status()
-    complete(site.ada, begun["file"])
-    yield "fault"
-    scanner.start()
-
-
-def crashed(site):
-    site.start()
-    site.node.process.send_signal(signal.SIGILL)
-    site.node.process.wait(30)
-    site.node.start().wait_ready()
-    yield "warning"
-    os.utime(site.node.data / "last-crash", (0, time.time() - 8 * 86_400))
-    restart(site.node)
-
-
-def overloaded(site):
-    site.start()
-    site.node.terminate()
-    keep_to_one_core(site.node)
-    for number in range(200):
-        site.ada.say(site.room, f"Message {number}")
-    flood = Flood(site.node, f"/v1/messages?channel_id={site.room}&limit=200", [site.ada.token])
-    with ThreadPoolExecutor() as threads:
-        flooding = threads.submit(flood.offer, 5 * flood.capacity(80), 50)
-        yield "fault"
-        flooding.result()
-
-
-def mail_failing(site):
-    server = mail.Server()
-    # No retry follows, so only a probe can end the warning.
-    site.start(*mail.mail_options(server.url), "--delivery-retry-seconds", "3600")
-    ok(site.ada.put("/v1/admin/settings", {"public_url": site.url}))
-    until(lambda: not site.warning("mail_failing"))
-    mail.ask_to_verify(site.ada)
-    yield "fault"
-    site.enter(server)
-
-
-def upgrade_waiting(site):
-    site.start("--feature-versions", "1-6")
-    del site.node.options[-2:]
-    restart(site.node)
-    yield "info"
-    ok(site.ada.post("/v1/cluster/upgrade/finalize"))
-
-
-LONG = [disk_low, uploads_refused, file_quota_low, certificate_expiring, certificate_critical, damage_lost_log_entries]
-LONG += [nodes_down, settings_differ, chunks_missing, scanner_down, crashed, mail_failing, upgrade_waiting]
-CAUSES = [backup_failing, pytest.param(overloaded, marks=[pytest.mark.long, pytest.mark.serial])]
+KINDS = Path(__file__).parents[3] / "Sources/Chat/ChatService/Warnings/WarningKind.swift"
+# These pass within seconds, or need what a test cannot build, such as 20 GB.
+WITHOUT_CAUSE = {"nodes_changing", "zone_violations", "too_few_shards", "shard_too_large", "scrub_conflict"}
+WITHOUT_CAUSE |= {"damage_repair_by_peer", "damage_repairing", "damage_lost_state", "damage_unknown"}
+# No client can connect to such a node. test_doctor.py brings it about.
+WITHOUT_CAUSE |= {"certificate_missing"}
+NAMES = re.findall(r'^    case (?:\w+ = ")?(\w+)', KINDS.read_text(), re.MULTILINE)
+MARKS = {"backup_failing": [], "overloaded": [pytest.mark.long, pytest.mark.serial]}
+CAUSES = [pytest.param(name, marks=MARKS.get(name, pytest.mark.long)) for name in NAMES if name not in WITHOUT_CAUSE]
 
 
 @pytest.mark.usefixtures("chromium")
-@pytest.mark.parametrize("cause", CAUSES + [pytest.param(each, marks=pytest.mark.long) for each in LONG])
-def test_every_place_gives_the_same_name_and_remedy(cause, tmp_path):
+@pytest.mark.parametrize("name", CAUSES)
+def test_every_place_gives_the_same_name_and_remedy(name, tmp_path):
     with contextlib.ExitStack() as stack:
-        site, name = Site(stack, tmp_path), cause.__name__
+        site, cause = Site(stack, tmp_path), getattr(warning_causes, name)
         steps = stack.enter_context(contextlib.closing(cause(site)))
         severity = next(steps)
         warning = until(lambda: site.warning(name), 120, name)

@@ -3,6 +3,7 @@ import contextlib
 import errno
 import os
 import shutil
+import socket
 import subprocess
 
 import pytest
@@ -57,3 +58,11 @@ def volume(folder, megabytes, kind="tmpfs"):
     finally:
         subprocess.run(["umount", "--lazy", folder], check=True)
         image.unlink(missing_ok=True)
+
+
+def stall(node, milliseconds):
+    with socket.socket(socket.AF_UNIX) as control:
+        control.settimeout(30)
+        control.connect(node.environment["ROOST_CHAOS_SOCKET"])
+        control.sendall(f"stall-fsync {milliseconds}\n".encode())
+        assert control.recv(100) == b"ok\n"

@@ -1,0 +1,366 @@
+"""Each generator brings about the warning of its name, yields the severity, and removes the cause."""
+
+import os
+import signal
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import httpx
+
+from roostkit import mail, rot
+from roostkit.archives import Archive, roost, take_point
+from roostkit.bucket import Bucket
+from roostkit.clock import ahead
+from roostkit.files import announce, chunks, complete, upload
+from roostkit.flood import Flood, keep_to_one_core
+from roostkit.load import until
+from roostkit.metrics import metric
+from roostkit.paged import PagedWithLibrary
+from roostkit.rights import ok
+from roostkit.scanner import Scanner
+from roostkit.shards import shard_of
+from roostkit.tls import Certificate, redate, start_with_tls
+from roostkit.volumes import stall, volume
+
+MIB = 1 << 20
+
+
+def restart(node, *options):
+    node.terminate()
+    node.options += options
+    node.start().wait_ready()
+
+
+def start_on_volume(site):
+    disk = site.enter(volume(site.node.folder / "volume", 2048))
+    (disk.folder / "data").mkdir(0o700)
+    site.node.data.symlink_to(disk.folder / "data")
+    site.start()
+    until(lambda: metric(site.node, "roost_disk_reserve_bytes") > 80 * MIB, 30, "the reserve")
+    return disk
+
+
+def disk_full(site):
+    disk = start_on_volume(site)
+
+    def is_refused():
+        disk.fill()
+        body = {"channel_id": site.room, "text": os.urandom(1_900).hex()}
+        return any(site.ada.post("/v1/messages", body).status_code == 507 for _ in range(50))
+
+    until(is_refused, 120, "a full disk")
+    yield "fault"
+    disk.empty()
+
+
+def disk_reserve_released(site):
+    disk = start_on_volume(site)
+    disk.leave(MIB)
+    roost("node", "release-reserve", "--data", site.node.data)
+    yield "warning"
+    disk.empty()
+
+
+def disk_slow(site):
+    site.node.environment["ROOST_CHAOS_SOCKET"] = str(site.cluster.folder / "control")
+    site.start()
+    stall(site.node, 600_000)
+    site.ada.post("/v1/messages", {"channel_id": site.room, "text": "hello"}, timeout=60)
+    yield "warning"
+    stall(site.node, 0)
+
+
+def disk_low(site, free=150 * MIB, severity="warning"):
+    disk = start_on_volume(site)
+    disk.leave(free)
+    url = announce(site.ada, site.room, "a.bin", 10)["upload"]["url"]
+    assert httpx.put(url, content=bytes(10), timeout=30).status_code == (507 if severity == "fault" else 200)
+    until(lambda: ok(site.ada.get("/v1/notifications?type=server_fault"))["items"], 25, "the notice")
+    yield severity
+    disk.empty()
+
+
+def uploads_refused(site):
+    return disk_low(site, 95 * MIB, "fault")
+
+
+def file_quota_low(site):
+    site.start("--workspace-file-quota", "1M")
+    file = upload(site.ada, site.room, "a.bin", bytes(980_000))
+    yield "warning"
+    ok(site.ada.delete(f"/v1/files/{file['id']}"))
+
+
+def certificate_expiring(site, days=10, severity="warning"):
+    certificate = Certificate(site.folder)
+
+    def serve(left):
+        redate(certificate, left - 90, left)
+        site.node.terminate()
+        start_with_tls(site.node)
+
+    site.start()
+    site.node.options += certificate.options
+    site.environment = {"ROOST_CA_FILE": str(certificate.file)}
+    serve(days)
+    site.visit(f"https://localhost:{site.node.http_port}")
+    yield severity
+    serve(80)
+
+
+def certificate_critical(site):
+    return certificate_expiring(site, 5, "fault")
+
+
+def backup_failing(site):
+    archive = Archive(site.folder)
+    site.start(*archive.serve_options())
+    take_point(site.ada)
+    with archive.unreachable():
+        site.ada.say(site.room, "This is in no point")
+        yield "fault"
+
+
+def backup_problem(site):
+    site.start(*Archive(site.folder).serve_options())
+    # This point is in the future until the clock is put ahead again.
+    later = site.node.environment | ahead(site.folder, 0.2)
+    now, site.node.environment = site.node.environment, later
+    restart(site.node)
+    site.ada.say(site.room, "Ahead of its time")
+    take_point(site.ada)
+    site.node.environment = now
+    restart(site.node)
+    yield "warning"
+    site.node.environment = later
+    restart(site.node)
+    site.sign_in()
+
+
+def backup_differs(site):
+    archive = Archive(site.folder)
+    site.start(*archive.serve_options())
+    second = site.add(*archive.serve_options(), "--backup-to", str(site.folder / "other"))
+    yield "fault"
+    restart(second, *archive.serve_options())
+
+
+def bucket(site):
+    store = site.enter(Bucket())
+    site.node.environment |= Bucket.ENVIRONMENT
+    site.environment = Bucket.ENVIRONMENT
+    site.start(*store.options("--files-store", "absent"))
+    yield "fault"
+    store.s3.create_bucket(Bucket="absent")
+
+
+def deprovisioning_stopped(site):
+    def call(token):
+        return httpx.get(f"{site.url}/scim/v2/Users", headers={"Authorization": f"Bearer {token}"}).status_code
+
+    site.start()
+    old, new = (ok(site.ada.post("/v1/admin/scim/token"))["token"] for _ in range(2))
+    assert call(old) == 401
+    yield "warning"
+    assert call(new) == 200
+
+
+def copy_old_history(site, has_backup=False):
+    site.single = site.enter(PagedWithLibrary(site.folder).single())
+    site.cluster, site.node = site.single.cluster, site.single.node
+    return site.single.run(has_backup)
+
+
+def shard_file_slow(site):
+    run = copy_old_history(site)
+    site.start()
+    with site.single.faults.delay_reads(run.file):
+        assert site.ada.get(f"/v1/messages/{run.target['id']}").status_code == 503
+        yield "warning"
+
+
+def damage_lost_history(site):
+    run = copy_old_history(site)
+    run.flip("reactions")
+    site.start()
+    rot.ctl(site.ada, "scrub")
+    yield "fault"
+    run.give_up()
+
+
+def damage_waiting_for_archive(site):
+    run = copy_old_history(site, has_backup=True)
+    run.flip("reactions")
+    with run.archive.unreachable():
+        site.start()
+        rot.ctl(site.ada, "scrub")
+        yield "fault"
+
+
+def damage_stopped_at_lost_history(site):
+    run = copy_old_history(site)
+    run.flip("mentions")
+    site.start()
+    yield "fault"
+    run.give_up()
+
+
+def damage_refused_file(site):
+    run = copy_old_history(site)
+    run.flip("members")
+    site.start()
+    yield "fault"
+    site.node.terminate()
+    run.flip_back()
+    site.node.start().wait_ready()
+
+
+def shards_stopped_by_damage(site):
+    return damage_lost_log_entries(site)
+
+
+def damage_lost_log_entries(site):
+    site.start()
+    # Ada's own shard must go on serving.
+    rooms = (site.ada.channel()["id"] for _ in range(20))
+    site.room = next(room for room in rooms if shard_of(room) != shard_of(site.ada.id))
+    segment = rot.active_segment(site.node)
+    start = len(segment.read_bytes().rstrip(b"\0"))
+    for _ in range(60):
+        site.ada.say(site.room, "x" * 4000)
+    site.node.kill()
+    rot.flip(segment, (start + len(segment.read_bytes().rstrip(b"\0"))) // 2)
+    site.node.start().wait_ready()
+    yield "fault"
+    roost("node", "force-quorum", "--shards", "all", "--accept-data-loss", "--damaged", "--data", site.node.data)
+
+
+def start_several(site, *zones):
+    first, *others = [["--zone", zone] if zone else [] for zone in zones or [None] * 3]
+    site.start(*first)
+    for options in others:
+        site.add(*options)
+    site.cluster.wait_replicated(site.ada.token)
+    return site.cluster.nodes[1:]
+
+
+def under_replicated(site):
+    return nodes_down(site)
+
+
+def shards_unavailable(site):
+    others = start_several(site)
+    for node in others:
+        node.kill()
+    yield "fault"
+    for node in others:
+        node.start()
+
+
+def clock(site):
+    _, third = start_several(site)
+    third.terminate()
+    third.environment = ahead(site.folder, 1)
+    third.start()
+    yield "warning"
+    third.environment = {}
+    restart(third)
+
+
+def one_zone(site, zones="aaa"):
+    _, third = start_several(site, *zones)
+    yield "info"
+    restart(third, "--zone", "c")
+
+
+def two_zones(site):
+    return one_zone(site, "abb")
+
+
+def zone_missing(site):
+    return one_zone(site, ["a", "b", None])
+
+
+def zone_unbalanced(site):
+    *_, fourth = start_several(site, *"abcc")
+    yield "info"
+    restart(fourth, "--zone", "d")
+
+
+def nodes_down(site):
+    _, third = start_several(site)
+    third.kill()
+    yield "fault"
+    third.start().wait_ready()
+
+
+def settings_differ(site):
+    site.start()
+    second = site.add("--file-size-max", "1M")
+    site.cluster.wait_replicated(site.ada.token, voters=2)
+    assert f"{second.peer}: 1M" in until(lambda: site.warning("settings_differ"))["summary"]
+    yield "warning"
+    restart(second, "--file-size-max", "1G")
+
+
+def chunks_missing(site):
+    site.start()
+    file = upload(site.ada, site.room, "a.bin", os.urandom(1000))
+    for path in chunks(site.node).values():
+        path.unlink()
+    restart(site.node)
+    yield "fault"
+    ok(site.ada.delete(f"/v1/files/{file['id']}"))
+
+
+def scanner_down(site):
+    scanner = site.enter(Scanner())
+    site.start("--clamd", scanner.address)
+    scanner.stop()
+    begun = announce(site.ada, site.room, "a.bin", 10)
+    httpx.put(begun["upload"]["url"], content=bytes(10), timeout=30).raise_for_status()
+    complete(site.ada, begun["file"])
+    yield "fault"
+    scanner.start()
+
+
+def crashed(site):
+    site.start()
+    site.node.process.send_signal(signal.SIGILL)
+    site.node.process.wait(30)
+    site.node.start().wait_ready()
+    yield "warning"
+    os.utime(site.node.data / "last-crash", (0, time.time() - 8 * 86_400))
+    restart(site.node)
+
+
+def overloaded(site):
+    site.start()
+    site.node.terminate()
+    keep_to_one_core(site.node)
+    for number in range(200):
+        site.ada.say(site.room, f"Message {number}")
+    flood = Flood(site.node, f"/v1/messages?channel_id={site.room}&limit=200", [site.ada.token])
+    with ThreadPoolExecutor() as threads:
+        flooding = threads.submit(flood.offer, 5 * flood.capacity(80), 50)
+        yield "fault"
+        flooding.result()
+
+
+def mail_failing(site):
+    server = mail.Server()
+    # No retry follows, so only a probe can end the warning.
+    site.start(*mail.mail_options(server.url), "--delivery-retry-seconds", "3600")
+    ok(site.ada.put("/v1/admin/settings", {"public_url": site.url}))
+    until(lambda: not site.warning("mail_failing"))
+    mail.ask_to_verify(site.ada)
+    yield "fault"
+    site.enter(server)
+
+
+def upgrade_waiting(site):
+    site.start("--feature-versions", "1-6")
+    del site.node.options[-2:]
+    restart(site.node)
+    yield "info"
+    ok(site.ada.post("/v1/cluster/upgrade/finalize"))
