@@ -122,6 +122,10 @@ class Browser:
             return False
         self.until(write, f"there is a field {name}")
 
+    def retype(self, name, text):
+        """`fill` leaves the field while it is empty, which a setting would save."""
+        self.find(f"[name={name}]").send_keys(Keys.CONTROL, "a", Keys.NULL, text)
+
     def type(self, *keys):
         """Types wherever the focus is."""
         ActionChains(self.driver).send_keys(*keys).perform()

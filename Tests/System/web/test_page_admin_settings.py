@@ -86,7 +86,7 @@ def test_two_administrators_do_not_undo_each_other(workspace):
     page.find(f"[value={deck}]:checked")
 
     ok(admin.put(SETTINGS, {"retention_days": 365}))
-    page.fill("retention_days", "60\n")
+    page.retype("retention_days", "60\n")
     page.sees("older than 60 days", "dialog")
     page.click("Cancel", "dialog button")
     page.until(lambda: value(page, "retention_days") == "365")
