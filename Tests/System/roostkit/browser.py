@@ -139,10 +139,10 @@ class Browser:
     def wait_for_frame(self):
         self.driver.execute_async_script(NEXT_FRAME)
 
-    def wait_for_outage_modules(self):
-        """A client without a service worker imports them when it is idle. The message menu is the last."""
-        loaded = "return performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/message-menu.js'))"
-        self.until(lambda: self.execute_script(loaded), "the browser has been idle")
+    def wait_for_outage_modules(self, last="/message-menu.js"):
+        """A client without a service worker imports them one by one when it is idle."""
+        loaded = "return performance.getEntriesByType('resource').some(({ name }) => name.endsWith(arguments[0]))"
+        self.until(lambda: self.execute_script(loaded, last), "the browser has been idle")
 
     def sign_up(self, username, display_name=""):
         self.fill("username", username)

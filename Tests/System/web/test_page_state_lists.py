@@ -76,7 +76,7 @@ def test_an_outage_without_a_worker():
         with Browser(f"{node.http.replace('127.0.0.1', OTHER_NAME)}/#/c/{room}") as page:
             page.sign_in(ada.name)
             page.sees("The tide is high", ".channel .message")
-            page.wait_for_outage_modules()
+            page.wait_for_outage_modules("/unreads-page.js")
             for place, text in lists.items():
                 page.go(f"#/{place}")
                 page.sees(text, f".{place} > li")

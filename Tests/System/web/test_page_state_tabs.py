@@ -28,6 +28,12 @@ addEventListener("storage", deaf)
 const RealChannel = BroadcastChannel
 BroadcastChannel = class extends RealChannel { constructor(name) { super(name); this.addEventListener("message", deaf) } }
 """
+# As in a page that is being left. A loop stops after 100 requests, so that it cannot hang the test.
+REFUSED_LOCKS = """
+let left = 100
+LockManager.prototype.request = () =>
+  (left -= 1) > 0 ? Promise.reject(new DOMException("", "InvalidStateError")) : new Promise(() => {})
+"""
 WITHOUT_LOCKS = "Object.defineProperty(Navigator.prototype, 'locks', { value: undefined })"
 
 

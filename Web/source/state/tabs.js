@@ -48,7 +48,7 @@ export const openSocket = (address) => (tabs.leads ? new WebSocket(address) : (o
 
 function stand() {
   const { signal } = (turns = new AbortController())
-  navigator.locks.request(name, { signal }, lead).catch(() => signal.aborted || follow())
+  navigator.locks.request(name, { signal }, lead).catch((error) => signal.aborted || follow(error))
 }
 
 /** The lock is held until the promise ends. */
@@ -60,11 +60,23 @@ function lead() {
 }
 
 /** Another tab has taken the lock: this one was asleep. */
-function follow() {
+function follow(error) {
+  if (error.name !== "AbortError") return goAlone(error)
   tabs.leads = false
   joining.clear()
   host.turn()
   stand()
+}
+
+/** A page that is being left gets no lock. Each new request would fail at once, and that loop freezes the tab. */
+function goAlone(error) {
+  console.warn("This tab cannot share its socket.", error)
+  own?.close()
+  joining.clear()
+  line?.close()
+  line = null
+  tabs.leads = true
+  host.turn()
 }
 
 /** Takes the socket from a tab that is frozen, or that is too old to know all actions of this one. */
