@@ -121,7 +121,8 @@ def test_each_tab_shows_who_types_in_its_channel(ada, ben):
 
 
 @pytest.mark.parametrize("source", [
-    pytest.param(COUNT, id="shared"), pytest.param(WITHOUT_LOCKS, id="without locks", marks=pytest.mark.long)])
+    pytest.param(COUNT, id="shared"), pytest.param(WITHOUT_LOCKS, id="without locks", marks=pytest.mark.long),
+    pytest.param(REFUSED_LOCKS, id="refused locks", marks=pytest.mark.long)])
 def test_what_tabs_write_without_a_node_is_sent_once_in_order(alone, source):
     ada = register(alone, "ada")
     channel = ada.channel("harbour")["id"]
