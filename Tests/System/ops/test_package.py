@@ -341,7 +341,8 @@ def test_config_and_doctor_see_what_the_service_sees(debian):
     assert done.returncode == 2 and "ROOST_BACKUP_KEY_FILE" in done.stderr, done.stderr
     # Doctor's advice is a command that corrects the fault.
     debian.run(re.search(r"Run: (sudo .+)", debian.attempt("sudo roost doctor").stdout)[1])
-    assert debian.run("sudo roost config check") == "ok\n"
+    assert "/mnt/b does not exist" in debian.run("sudo roost config check 2>&1")
+    assert debian.run("install -d -o roost /mnt/b; sudo roost config check") == "ok\n"
 
 
 def test_apt_says_when_finalize_is_due(debian, packages):
