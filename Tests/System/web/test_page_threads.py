@@ -109,6 +109,8 @@ def test_threads_fetches_replies_only_for_the_rows_in_sight(scene):
     page.execute_script("performance.clearResourceTimings()")
     page.go("#/threads")
     page.sees("answer 15.", ".threads")
-    assert len(page.execute_script(REQUESTS, "/v1/threads/")) < 10
+    # Meanwhile the client stores up to ten unread threads for offline use, with 50 replies each.
+    limits = [each["name"].rpartition("limit=")[2] for each in page.execute_script(REQUESTS, "/v1/threads/")]
+    assert 0 < len(limits) - limits.count("50") < 10 and limits.count("50") <= 10
     page.execute_script("document.querySelector('.threads > :last-child').scrollIntoView()")
     page.sees("answer 0.", ".threads")
