@@ -166,7 +166,7 @@ def test_the_repair_waits_for_the_archive_and_the_rest_serves(site: Site, fault:
         site.node.start().wait_ready()
         site.find_damage()
         until(lambda: WAITING in log_of(site.node), 120, "the end of the other sources")
-        site.wait_for_status("Wait for it to end")
+        site.wait_for_status("damage_waiting_for_archive" if fault == "down" else "damage_repairing")
         words = "--data", site.node.data, "--shards", site.shard, "--accept-data-loss", "--give-up-history"
         roost("node", "force-quorum", *words, status=1)
         site.ada.say(site.aged.other, "Other channels work")
