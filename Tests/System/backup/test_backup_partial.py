@@ -247,9 +247,9 @@ def test_the_last_whole_point_outlasts_the_retention(outage: SimpleNamespace, no
 
 
 @needs_previous
-def test_the_previous_release_sees_only_whole_points(outage: SimpleNamespace) -> None:
+def test_the_previous_release_lists_the_same_points(outage: SimpleNamespace) -> None:
     arguments = ["backup", "list", "--json", "--from", outage.archive.location, "--key-file", outage.archive.key]
     listed = subprocess.run([PREVIOUS, *arguments], check=True, capture_output=True, timeout=60).stdout
     ranges = outage.archive.clusters()[0]["ranges"]
     assert ranges[-1]["partial"]
-    assert json.loads(listed)["clusters"][0]["ranges"] == [each for each in ranges if "partial" not in each]
+    assert json.loads(listed)["clusters"][0]["ranges"] == ranges
