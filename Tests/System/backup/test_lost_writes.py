@@ -53,8 +53,7 @@ def test_the_advice_after_a_lost_log_end_recovers_the_writes(tmp_path: Path) -> 
         with contextlib.suppress(httpx.TransportError):
             ada.post("/v1/messages", {"channel_id": room, "text": "late", "client_id": "late"})
         until(lambda: not node.is_running(), 30, "the exit")
-        assert "Before you start the node again, put the newer file back" in node.tail(100_000)
-        assert "restore a single node from the backup" in node.tail(100_000)
+        assert node.process.returncode == 2 and 'followed "A log file was replaced"' in node.tail(100_000)
 
         node.kill()
         shutil.rmtree(node.data)
