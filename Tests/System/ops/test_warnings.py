@@ -73,7 +73,7 @@ class Site:
 
 
 KINDS = Path(__file__).parents[3] / "Sources/Chat/ChatService/Warnings/WarningKind.swift"
-# Most of these pass within seconds, or need much, such as a shard of 20 GB.
+# These have no case yet. Most end within seconds, or need a large setup such as a shard of 20 GB.
 WITHOUT_CAUSE = {"nodes_changing", "zone_violations", "too_few_shards", "shard_too_large", "scrub_conflict"}
 WITHOUT_CAUSE |= {"damage_repair_by_peer", "damage_repairing", "damage_lost_state", "damage_unknown"}
 # No client can connect to such a node. test_doctor.py brings it about.
