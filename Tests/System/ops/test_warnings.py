@@ -1,6 +1,7 @@
 """Each cause gives the same name and remedy in every place, and the warning ends with its cause."""
 
 import contextlib
+import functools
 import json
 import re
 from pathlib import Path
@@ -12,6 +13,7 @@ from roostkit.archives import OPTIONS, Archive, roost
 from roostkit.browser import Browser
 from roostkit.load import until
 from roostkit.nodes import Cluster, free_ports
+from roostkit.paged import PagedWithLibrary
 from roostkit.rest import login, register
 from roostkit.rights import ok
 
@@ -23,7 +25,8 @@ class AnyCertificate(Browser):
 class Site:
     """One node with its administrator, who has the web client open."""
 
-    def __init__(self, stack, folder):
+    def __init__(self, stack, folder, paged):
+        self.paged = paged
         self.enter, self.folder, self.environment = stack.enter_context, folder, {}
         self.cluster = self.enter(Cluster(1, OPTIONS))
         self.node = self.cluster.nodes[0]
@@ -73,21 +76,23 @@ class Site:
 
 
 KINDS = Path(__file__).parents[3] / "Sources/Chat/ChatService/Warnings/WarningKind.swift"
-# These have no case yet. Most end within seconds, or need a large setup such as a shard of 20 GB.
-WITHOUT_CAUSE = {"nodes_changing", "zone_violations", "too_few_shards", "shard_too_large", "scrub_conflict"}
-WITHOUT_CAUSE |= {"damage_repair_by_peer", "damage_repairing", "damage_lost_state", "damage_unknown"}
-# No client can connect to such a node. test_doctor.py brings it about.
-WITHOUT_CAUSE |= {"certificate_missing"}
 NAMES = re.findall(r'^    case (?:\w+ = ")?(\w+)', KINDS.read_text(), re.MULTILINE)
 MARKS = {"backup_failing": [], "overloaded": [pytest.mark.long, pytest.mark.serial]}
-CAUSES = [pytest.param(name, marks=MARKS.get(name, pytest.mark.long)) for name in NAMES if name not in WITHOUT_CAUSE]
+MARKS["too_few_shards"] = [pytest.mark.long, pytest.mark.heavy]
+CAUSES = [pytest.param(name, marks=MARKS.get(name, pytest.mark.long)) for name in NAMES]
+
+
+@pytest.fixture(scope="module")
+def paged(tmp_path_factory):
+    """Builds the old history when the first case asks for it."""
+    return functools.cache(lambda: PagedWithLibrary(tmp_path_factory.mktemp("paged")))
 
 
 @pytest.mark.usefixtures("chromium")
 @pytest.mark.parametrize("name", CAUSES)
-def test_every_place_gives_the_same_name_and_remedy(name, tmp_path):
+def test_every_place_gives_the_same_name_and_remedy(name, tmp_path, paged):
     with contextlib.ExitStack() as stack:
-        site, cause = Site(stack, tmp_path), getattr(warning_causes, name)
+        site, cause = Site(stack, tmp_path, paged), getattr(warning_causes, name)
         steps = stack.enter_context(contextlib.closing(cause(site)))
         severity = next(steps)
         warning = until(lambda: site.warning(name), 120, name)

@@ -1,6 +1,7 @@
 """Each generator brings about the warning of its name, yields the severity, and removes the cause."""
 
 import os
+import shutil
 import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -11,11 +12,13 @@ from roostkit import mail, rot
 from roostkit.archives import Archive, roost, take_point
 from roostkit.bucket import Bucket
 from roostkit.clock import ahead
+from roostkit.file_faults import FileFaults
 from roostkit.files import announce, chunks, complete, upload
 from roostkit.flood import Flood, keep_to_one_core
 from roostkit.load import until
 from roostkit.metrics import metric
-from roostkit.paged import PagedWithLibrary
+from roostkit.nodes import free_ports
+from roostkit.paged import Run
 from roostkit.rights import ok
 from roostkit.scanner import Scanner
 from roostkit.shards import shard_of
@@ -112,6 +115,19 @@ def certificate_critical(site):
     return certificate_expiring(site, 5, "fault")
 
 
+def certificate_missing(site):
+    # No client can connect to that node, so the first one reports it.
+    site.start()
+    second, (http, closed) = site.cluster.add([site.node.peer]), free_ports(2)
+    plain = list(second.options)
+    second.options += ["--tls-domain", "chat.roost.test", "--acme-email", "ops@example.org", "--http-listen", str(http)]
+    second.options += ["--acme-directory", f"https://127.0.0.1:{closed}/directory"]
+    start_with_tls(second)
+    yield "fault"
+    second.options = plain
+    restart(second)
+
+
 def backup_failing(site):
     archive = Archive(site.folder)
     site.start(*archive.serve_options())
@@ -166,7 +182,7 @@ def deprovisioning_stopped(site):
 
 
 def copy_old_history(site, has_backup=False):
-    site.single = site.enter(PagedWithLibrary(site.folder).single())
+    site.single = site.enter(site.paged().single())
     site.cluster, site.node = site.single.cluster, site.single.node
     return site.single.run(has_backup)
 
@@ -212,6 +228,114 @@ def damage_refused_file(site):
     yield "fault"
     site.node.terminate()
     run.flip_back()
+    site.node.start().wait_ready()
+
+
+def damage_repairing(site):
+    run = copy_old_history(site)
+    offsets = run.leaf("reactions", run.file)
+    site.start()
+    with site.single.faults.fail_reads(run.file, offsets=offsets):
+        site.ada.put(f"/v1/messages/{run.target['id']}/reactions/👍")
+        yield "fault"
+
+
+def damage_lost_state(site):
+    run = copy_old_history(site)
+    site.start()
+    for place in "sqlite_autoindex_channel_1", "channel":
+        run.flip(place)
+    rot.ctl(site.ada, "scrub")
+    yield "fault"
+    restart(site.node)
+    run.give_up("node", "force-quorum", "--shards", run.shard, "--accept-data-loss", "--damaged")
+
+
+def start_with_old_history(site, *zones):
+    """The log lacks that history, so a new replica needs a snapshot."""
+    shutil.copytree(site.paged().folder / "data", site.node.data)
+    return Run(site.paged(), site.cluster), start_several(site, *zones)
+
+
+def held_snapshot(node, run):
+    return FileFaults.of(node).delay_syncs(rot.shard_file(node, run.shard).with_suffix(".incoming"))
+
+
+def damage_repair_by_peer(site):
+    run, (_, third) = start_with_old_history(site)
+    run.paged.stop([third])
+    run.flip("reactions", third)
+    with held_snapshot(third, run):
+        third.start().wait_ready()
+        rot.ctl(site.ada, "scrub")
+        yield "fault"
+
+
+def damage_unknown(site):
+    run, (second, third) = start_with_old_history(site)
+    run.paged.stop(site.cluster.nodes)
+    for node in site.node, second:
+        run.flip("reactions", node)
+        node.start()
+    site.node.wait_ready()
+    rot.ctl(site.ada, "scrub")
+    yield "fault"
+    third.start()
+
+
+def zone_violations(site):
+    run, _ = start_with_old_history(site, *"abb")
+    fourth = site.cluster.add([site.node.peer])
+    fourth.options += ["--zone", "c"]
+    with held_snapshot(fourth, run):
+        fourth.start().wait_ready()
+        yield "info"
+
+
+def nodes_changing(site):
+    run, (_, third) = start_with_old_history(site)
+    fourth = site.cluster.add([site.node.peer])
+    with held_snapshot(fourth, run):
+        fourth.start().wait_ready()
+        rot.ctl(site.ada, "drain", third.peer)
+        yield "fault"
+
+
+def scrub_conflict(site):
+    # Only a file from before page checksums can be wrong without being known as damaged.
+    older = ["--feature-versions", "1-4"]
+    site.start(*older)
+    second = site.add(*older)
+    site.cluster.wait_replicated(site.ada.token, voters=2)
+    site.ada.say(site.room, rot.SECRET)
+    file = rot.shard_file(second, shard_of(site.room))
+    until(lambda: rot.query(file, "SELECT 1 FROM run WHERE instr(body, CAST(? AS BLOB))", rot.SECRET))
+    for node in site.cluster.nodes:
+        node.terminate()
+        del node.options[-2:]
+    rot.flip_secret(file)
+    site.cluster.start()
+    until(lambda: site.ada.post("/v1/cluster/upgrade/finalize").status_code == 204, 30, "finalize")
+    yield "fault"
+    rot.ctl(site.ada, "drain", second.peer, "--wait")
+    rot.scrub(site.ada)
+
+
+def too_few_shards(site):
+    *_, last = start_several(site, *[None] * 13)
+    yield "info"
+    rot.ctl(site.ada, "drain", last.peer, "--wait")
+
+
+def shard_too_large(site):
+    site.start()
+    # A hole at the end of an idle shard's file takes no space, and SQLite ignores it.
+    file = rot.shard_file(site.node, min({1, 2, 3} - {shard_of(site.room), shard_of(site.ada.id)}))
+    rot.checkpoint(file)
+    os.truncate(file, 20 << 30)
+    yield "info"
+    site.node.terminate()
+    os.truncate(file, rot.PAGE * rot.query(file, "PRAGMA page_count")[0][0])
     site.node.start().wait_ready()
 
 

@@ -60,8 +60,8 @@ export function overviewPart() {
   const checks = [
     check(phrases.reports, "flag", "reports", reports()),
     check(texts.integrations, "bolt", "integrations", integrations()),
-    check(texts.backup, "archive", "backup", judged("backup", backup())),
-    check(phrases.mail.title, "mail", "mail", judged("mail", mail())),
+    check(texts.backup, "archive", "backup", judged("backup", cluster.then(backup))),
+    check(phrases.mail.title, "mail", "mail", judged("mail", cluster.then(mail))),
     check(phrases.calls.title, "phone", "calls", calls()),
     check(texts.storage, "folder", "people?sort=file_bytes&descending=true", judged("storage", cluster.then(storage))),
     check(phrases.cluster, "server", "cluster", judged(undefined, cluster.then(health))),
@@ -129,23 +129,29 @@ async function integrations() {
   return { state: "bad", text: someWaiting(numeral(items.length) + (next_cursor ? "+" : "")) }
 }
 
-/** @returns {Promise<Finding>} */
-async function backup() {
+/**
+ * The server's warnings decide what is a fault. Those of release 0.9 omit the backup and mail.
+ * @param {Cluster} cluster
+ */
+const unlisted = ({ healthy }) => (healthy === undefined ? "bad" : "note")
+
+/** @type {(cluster: Cluster) => Promise<Finding>} */
+async function backup(cluster) {
   /** @type {{ state: keyof typeof phrases.backup.states, point?: string, error?: string }} */
   const { state, point, error } = await get("/v1/admin/backup")
   const last = point && `${phrases.backup.lastPoint}: ${briefTime(point)}`
   return {
-    state: state === "ok" ? "good" : state === "starting" ? "note" : "bad",
+    state: state === "ok" ? "good" : state === "failing" ? unlisted(cluster) : "note",
     text: phrases.backup.states[state] ?? state,
     detail: state === "off" ? texts.notBackedUp : error ?? last,
   }
 }
 
-/** @returns {Promise<Finding>} */
-async function mail() {
+/** @type {(cluster: Cluster) => Promise<Finding>} */
+async function mail(cluster) {
   const { state, server } = await get("/v1/admin/mail")
   if (!server) return { state: "note", text: phrases.mail.stateOff, detail: texts.withoutMail }
-  if (state !== "ok") return { state: "bad", text: phrases.mail.stateFailing, detail: state }
+  if (state !== "ok") return { state: unlisted(cluster), text: phrases.mail.stateFailing, detail: state }
   return { state: "good", text: phrases.mail.stateOn, detail: server }
 }
 
