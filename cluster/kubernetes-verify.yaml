@@ -32,7 +32,7 @@ spec:
                 - --from=$(ROOST_BACKUP_TO)
                 - --key-file=$(ROOST_BACKUP_KEY_FILE)
                 # Longer than the longest time in which nobody writes.
-                - --max-age=4d
+                - --max-age=26h
                 # - --cluster=ID
               envFrom:
                 - secretRef: {name: roost-settings, optional: true}

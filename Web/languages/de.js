@@ -872,6 +872,7 @@ export default {
   noRoomForFile: "Für deine Dateien ist kein Speicherplatz mehr frei.",
   beingChecked: "Wird geprüft …",
   infected: "Enthält einen Virus: gesperrt",
+  tooLargeToScan: "Diese Datei war zu groß für die Virenprüfung.",
   notChecked: "Konnte nicht auf Viren geprüft werden: gesperrt",
   filesTake: (used, quota) => quota ? `Deine Dateien belegen ${used} von ${quota}.` : `Deine Dateien belegen ${used}.`,
   deletedFile: "Diese Datei wurde gelöscht.",
@@ -930,9 +931,12 @@ export default {
   reasonProvisioning: "SCIM-Bereitstellung angehalten",
   reasonScriptToken: "Skript-Tokens prüfen",
   scriptTokenOrphaned: "Ein Token stammt von einer Person, die kein Administrator mehr ist. Es gilt weiter.",
+  reasonRetention: "Die Aufbewahrungsfrist wurde verkürzt",
   reasonServerFault: "Der Server braucht Aufmerksamkeit",
   reasonHoldReleased: "Ein Legal Hold wurde aufgehoben",
   reasonHoldEnding: "Ein Legal Hold endet innerhalb eines Tages",
+  retentionAbout:
+    "Ältere Nachrichten werden gelöscht. War das ein Versehen, stelle sie wieder her, solange die Sicherung sie enthält.",
   serverFaultAbout: "Die Übersicht zeigt, was nicht stimmt und was zu tun ist.",
   holdCanBeKept: "Bis zum Ende des Holds kann ein Administrator die Aufhebung rückgängig machen.",
   provisioningStopped: "Ausgeschiedene Personen werden nicht deaktiviert. Erstelle ein neues SCIM-Token.",
@@ -1081,6 +1085,11 @@ export default {
   to: "bis",
   currentPassword: "Aktuelles Passwort",
   newPassword: "Neues Passwort",
+  askToSecure: "Gestohlenes Konto sichern …",
+  secureAccount: "Konto sichern",
+  secureAbout:
+    "Die Person wird abgemeldet und ihr Passwort ersetzt. Zweite Faktoren, verbundene Apps, Einladungen, Tokens, eingehende Webhooks, Entwürfe, Erinnerungen sowie gespeicherte und geplante Nachrichten werden entfernt. Danach ist das Konto aktiv.",
+  secureKeep: "Wähle aus, was sicher dieser Person gehört. Der Rest wird entfernt.",
   askForNewPassword: "Neues Passwort …",
   changePassword: "Passwort ändern",
   passwordChanged: "Passwort geändert",
@@ -1354,6 +1363,8 @@ export default {
     "user.unlink_identity": "{actor} hat das Konto von {target} vom Anbieter {provider} getrennt.",
     "import.users": "{actor} hat {count} importiert.",
     "import.map": "{actor} hat {count} eines Imports bestehenden Konten zugeordnet.",
+    "user.secure": "{actor} hat das gestohlene Konto von {target} gesichert.",
+    "channel.restore": "{actor} hat {target} aus der Sicherung vom {point} als {channel_id} wiederhergestellt.",
     "import.members": "{actor} hat bei einem Import {count} zu {target} hinzugefügt.",
     "import.role": "{actor} hat {target} mit der Rolle {role} importiert.",
     "import.channel": "{actor} hat einen Verlauf in {target} importiert.",
@@ -1793,6 +1804,9 @@ export default {
   onlyThisComputer: "Diese Adresse funktioniert nur auf diesem Computer. Ändere sie, bevor du andere einlädst.",
   needsHTTPS:
     "Diese Adresse nutzt kein HTTPS. Browser erlauben Benachrichtigungen, Passkeys und die Offline-Nutzung nur mit HTTPS.",
+  deletedAtOnce: (time) =>
+    `Alle Nachrichten und Dateien vor diesem Zeitpunkt werden sofort gelöscht, auch angeheftete: ${time}`,
+  typeToConfirm: (name) => `Gib zur Bestätigung „${name}“ ein`,
   deleteOldMessages: "Alte Nachrichten löschen",
   deleteOldMessagesAbout: (days) =>
     `Nachrichten, die älter als ${
@@ -2079,7 +2093,8 @@ export default {
     offAbout:
       "Dieser Workspace wird nicht gesichert. Replikate schützen nicht vor Fehlbedienung, Ransomware oder dem Verlust eines Standorts.",
     createKey: "Erstelle einen Schlüssel und bewahre eine Kopie auf einem anderen Rechner auf:",
-    allowFolder: "Der Dienst kann erst in einen Ordner schreiben, wenn du es erlaubst. Das Handbuch zeigt, wie.",
+    runSetup:
+      "Führe dies auf dem Server aus, mit einem Ordner auf einem anderen Datenträger. Für einen Bucket siehe das Handbuch.",
     upgradeAbout:
       "Es wird noch nichts gesichert. Aktualisiere alle Knoten und führe dann „roost ctl upgrade finalize“ aus.",
     lastPoint: "Letzter Wiederherstellungspunkt",

@@ -38,6 +38,7 @@ export default {
   threadFollowed: "You will be notified of replies",
   dropIntoThread: "Drop to add to your reply",
   scriptTokenOrphaned: "The creator of a token is no longer an administrator. The token still works.",
+  retentionAbout: "Older messages are deleted. If that is a mistake, restore them while the backup has them.",
   serverFaultAbout: "The Overview shows what is wrong and what to do.",
   holdCanBeKept: "An administrator can undo the release until the hold ends.",
   provisioningStopped: "People who leave are not deactivated. Create a new SCIM token.",
@@ -701,6 +702,11 @@ export default {
   to: "to",
   currentPassword: "Current password",
   newPassword: "New password",
+  askToSecure: "Secure stolen account…",
+  secureAccount: "Secure account",
+  secureAbout:
+    "This signs the person out and replaces their password. It removes their second factors, connected apps, invites, tokens, incoming webhooks, drafts, reminders, and saved and scheduled messages. The account is active afterwards.",
+  secureKeep: "Select what you know is theirs. The rest is removed.",
   askForNewPassword: "New password…",
   changePassword: "Change password",
   passwordChanged: "Password changed",
@@ -924,6 +930,8 @@ export default {
     "user.reset_second_factor": "{actor} reset the two-factor authentication of {target}.",
     "import.users": "{actor} imported {count}.",
     "import.map": "{actor} mapped {count} of an import to existing accounts.",
+    "user.secure": "{actor} secured the stolen account of {target}.",
+    "channel.restore": "{actor} restored {target} from the backup of {point} as {channel_id}.",
     "import.members": "{actor} added {count} to {target} in an import.",
     "import.role": "{actor} imported {target} with the role {role}.",
     "import.channel": "{actor} imported history into {target}.",
@@ -1390,6 +1398,8 @@ export default {
   onlyThisComputer: "This address works only on this computer. Change it before you invite others.",
   needsHTTPS:
     "This address does not use HTTPS. Browsers allow notifications, passkeys and offline use only over HTTPS.",
+  deletedAtOnce: (time) => `All messages and files from before ${time} will be deleted at once, also pinned ones.`,
+  typeToConfirm: (name) => `Type “${name}” to confirm`,
   deleteOldMessages: "Delete old messages",
   deleteOldMessagesAbout: (days) =>
     `Messages older than ${
@@ -1670,7 +1680,7 @@ export default {
     },
     offAbout: "This workspace is not backed up. Replicas do not protect against mistakes, ransomware or a lost site.",
     createKey: "Create a key, and keep a copy of it on another machine:",
-    allowFolder: "The service can write to a folder only after you allow it. The manual shows how.",
+    runSetup: "Run this on the server, with a folder on another disk. The manual shows how to use a bucket.",
     upgradeAbout: "Nothing is backed up yet. Upgrade all nodes, then run “roost ctl upgrade finalize”.",
     lastPoint: "Last restore point",
     noPoint: "None yet",

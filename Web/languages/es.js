@@ -871,6 +871,7 @@ const phrases = {
   noRoomForFile: "Tu cuota de almacenamiento está llena.",
   beingChecked: "Analizando…",
   infected: "Contiene un virus: descarga bloqueada",
+  tooLargeToScan: "Este archivo era demasiado grande para el análisis antivirus.",
   notChecked: "Falló el análisis de virus: descarga bloqueada",
   deletedFile: "Este archivo se eliminó.",
   fileIsGone: "Este archivo ya no está disponible.",
@@ -909,9 +910,12 @@ const phrases = {
   reasonProvisioning: "El aprovisionamiento SCIM se ha detenido",
   reasonScriptToken: "Revisa los tokens de script",
   scriptTokenOrphaned: "Quien creó un token ya no es administrador. El token sigue funcionando.",
+  reasonRetention: "Se ha acortado la retención de mensajes",
   reasonServerFault: "El servidor necesita atención",
   reasonHoldReleased: "Se ha liberado una retención legal",
   reasonHoldEnding: "Una retención legal termina en menos de un día",
+  retentionAbout:
+    "Los mensajes más antiguos se eliminan. Si es un error, restáuralos mientras sigan en la copia de seguridad.",
   serverFaultAbout: "El resumen muestra qué falla y qué hacer.",
   holdCanBeKept: "Un administrador puede deshacer la liberación hasta que termine la retención.",
   provisioningStopped: "No se desactiva a quienes se van. Crea un token de SCIM nuevo.",
@@ -1057,6 +1061,11 @@ const phrases = {
   to: "hasta",
   currentPassword: "Contraseña actual",
   newPassword: "Nueva contraseña",
+  askToSecure: "Proteger cuenta robada…",
+  secureAccount: "Proteger cuenta",
+  secureAbout:
+    "Se cierran sus sesiones y se sustituye su contraseña. Se eliminan sus segundos factores, aplicaciones conectadas, invitaciones, tokens, webhooks entrantes, borradores, recordatorios y mensajes guardados y programados. Después, la cuenta queda activa.",
+  secureKeep: "Selecciona lo que sabes que es suyo. El resto se elimina.",
   askForNewPassword: "Nueva contraseña…",
   changePassword: "Cambiar contraseña",
   passwordChanged: "Contraseña cambiada",
@@ -1294,6 +1303,8 @@ const phrases = {
     "user.reset_second_factor": "{actor} restableció la autenticación de dos factores de {target}.",
     "import.users": "{actor} importó a {count}.",
     "import.map": "{actor} asignó a {count} de una importación a cuentas existentes.",
+    "user.secure": "{actor} protegió la cuenta robada de {target}.",
+    "channel.restore": "{actor} restauró {target} desde la copia de seguridad del {point} como {channel_id}.",
     "import.members": "{actor} añadió a {count} a {target} en una importación.",
     "import.role": "{actor} importó a {target} con el rol {role}.",
     "import.channel": "{actor} importó historial en {target}.",
@@ -1771,6 +1782,9 @@ const phrases = {
   onlyThisComputer: "Esta dirección solo funciona en este equipo. Cámbiala antes de invitar a otras personas.",
   needsHTTPS:
     "Esta dirección no usa HTTPS. Los navegadores solo permiten las notificaciones, las llaves de acceso y el uso sin conexión con HTTPS.",
+  deletedAtOnce: (time) =>
+    `Se eliminarán de inmediato todos los mensajes y archivos anteriores al ${time}, incluso los fijados.`,
+  typeToConfirm: (name) => `Escribe «${name}» para confirmar`,
   deleteOldMessages: "Eliminar mensajes antiguos",
   deleteOldMessagesAbout: (days) =>
     `Se eliminarán los mensajes de más de ${
@@ -2553,7 +2567,7 @@ const phrases = {
     offAbout:
       "Este espacio de trabajo no tiene copia de seguridad. Las réplicas no protegen de errores, ransomware ni la pérdida de un centro de datos.",
     createKey: "Crea una clave y guarda una copia en otra máquina:",
-    allowFolder: "El servicio solo puede escribir en una carpeta si se lo permites. El manual explica cómo.",
+    runSetup: "Ejecuta esto en el servidor, con una carpeta de otro disco. El manual explica cómo usar un bucket.",
     upgradeAbout: "Aún no se ha copiado nada. Actualiza todos los nodos y ejecuta “roost ctl upgrade finalize”.",
     lastPoint: "Último punto de restauración",
     noPoint: "Aún ninguno",

@@ -883,6 +883,7 @@ const phrases = {
   noRoomForFile: "Votre quota de stockage est atteint.",
   beingChecked: "Analyse…",
   infected: "Contient un virus : téléchargement bloqué",
+  tooLargeToScan: "Ce fichier était trop volumineux pour l’analyse antivirus.",
   notChecked: "Échec de l’analyse antivirus : téléchargement bloqué",
   deletedFile: "Ce fichier a été supprimé.",
   fileIsGone: "Ce fichier n’est plus disponible.",
@@ -925,9 +926,12 @@ const phrases = {
   reasonProvisioning: "Le provisionnement SCIM s’est arrêté",
   reasonScriptToken: "Vérifiez les jetons de script",
   scriptTokenOrphaned: "Le créateur d’un jeton n’est plus administrateur. Le jeton fonctionne encore.",
+  reasonRetention: "La conservation des messages a été raccourcie",
   reasonServerFault: "Le serveur nécessite une intervention",
   reasonHoldReleased: "Une conservation légale a été levée",
   reasonHoldEnding: "Une conservation légale prend fin d’ici un jour",
+  retentionAbout:
+    "Les messages plus anciens sont supprimés. En cas d’erreur, restaurez-les tant que la sauvegarde les contient.",
   serverFaultAbout: "La vue d’ensemble indique le problème et la marche à suivre.",
   holdCanBeKept: "Un administrateur peut annuler la levée jusqu’à la fin de la conservation.",
   provisioningStopped: "Les personnes qui partent ne sont pas désactivées. Créez un nouveau jeton SCIM.",
@@ -1075,6 +1079,11 @@ const phrases = {
   to: "à",
   currentPassword: "Mot de passe actuel",
   newPassword: "Nouveau mot de passe",
+  askToSecure: "Sécuriser un compte volé…",
+  secureAccount: "Sécuriser le compte",
+  secureAbout:
+    "La personne est déconnectée et son mot de passe est remplacé. Ses seconds facteurs, applications connectées, invitations, jetons, webhooks entrants, brouillons, rappels et messages enregistrés ou programmés sont supprimés. Le compte est ensuite actif.",
+  secureKeep: "Sélectionnez ce qui lui appartient avec certitude. Le reste est supprimé.",
   askForNewPassword: "Nouveau mot de passe…",
   changePassword: "Changer le mot de passe",
   passwordChanged: "Mot de passe changé",
@@ -1315,6 +1324,8 @@ const phrases = {
     "user.reset_second_factor": "{actor} a réinitialisé l’authentification à deux facteurs de {target}.",
     "import.users": "{actor} a importé {count}.",
     "import.map": "{actor} a associé {count} d’un import à des comptes existants.",
+    "user.secure": "{actor} a sécurisé le compte volé de {target}.",
+    "channel.restore": "{actor} a restauré {target} depuis la sauvegarde du {point} dans {channel_id}.",
     "import.members": "{actor} a ajouté {count} à {target} lors d’un import.",
     "import.role": "{actor} a importé {target} avec le rôle {role}.",
     "import.channel": "{actor} a importé un historique dans {target}.",
@@ -1796,6 +1807,9 @@ const phrases = {
     "Cette adresse ne fonctionne que sur cet ordinateur. Changez-la avant d’inviter d’autres personnes.",
   needsHTTPS:
     "Cette adresse n’utilise pas HTTPS. Les navigateurs n’autorisent les notifications, les clés d’accès et l’usage hors ligne qu’en HTTPS.",
+  deletedAtOnce: (time) =>
+    `Tous les messages et fichiers antérieurs au ${time} seront supprimés immédiatement, même épinglés.`,
+  typeToConfirm: (name) => `Saisissez « ${name} » pour confirmer`,
   deleteOldMessages: "Supprimer les anciens messages",
   deleteOldMessagesAbout: (days) =>
     `Les messages de plus de ${
@@ -2584,7 +2598,8 @@ const phrases = {
     offAbout:
       "Cet espace de travail n’est pas sauvegardé. Les réplicas ne protègent ni des erreurs, ni des rançongiciels, ni de la perte d’un site.",
     createKey: "Créez une clé et gardez-en une copie sur une autre machine :",
-    allowFolder: "Le service ne peut écrire dans un dossier que si vous l’y autorisez. Le manuel explique comment.",
+    runSetup:
+      "Exécutez ceci sur le serveur, avec un dossier sur un autre disque. Le manuel explique comment utiliser un bucket.",
     upgradeAbout:
       "Rien n’est encore sauvegardé. Mettez tous les nœuds à niveau, puis exécutez « roost ctl upgrade finalize ».",
     lastPoint: "Dernier point de restauration",

@@ -865,6 +865,7 @@ const phrases = {
   noRoomForFile: "Sua cota de armazenamento está cheia.",
   beingChecked: "Verificando…",
   infected: "Contém um vírus: download bloqueado",
+  tooLargeToScan: "Este arquivo era grande demais para a verificação de vírus.",
   notChecked: "A verificação de vírus falhou: download bloqueado",
   deletedFile: "Este arquivo foi excluído.",
   fileIsGone: "Este arquivo não está mais disponível.",
@@ -903,9 +904,12 @@ const phrases = {
   reasonProvisioning: "O provisionamento SCIM parou",
   reasonScriptToken: "Revise os tokens de script",
   scriptTokenOrphaned: "Quem criou um token não é mais administrador. O token ainda funciona.",
+  reasonRetention: "A retenção de mensagens foi reduzida",
   reasonServerFault: "O servidor precisa de atenção",
   reasonHoldReleased: "Uma retenção legal foi liberada",
   reasonHoldEnding: "Uma retenção legal termina em até um dia",
+  retentionAbout:
+    "As mensagens mais antigas são excluídas. Se foi um engano, restaure-as enquanto estiverem no backup.",
   serverFaultAbout: "A visão geral mostra o que está errado e o que fazer.",
   holdCanBeKept: "Um administrador pode desfazer a liberação até o fim da retenção.",
   provisioningStopped: "Quem sai não é desativado. Crie um novo token do SCIM.",
@@ -1052,6 +1056,11 @@ const phrases = {
   to: "até",
   currentPassword: "Senha atual",
   newPassword: "Nova senha",
+  askToSecure: "Proteger conta roubada…",
+  secureAccount: "Proteger conta",
+  secureAbout:
+    "As sessões da pessoa são encerradas e a senha é substituída. São removidos os segundos fatores, apps conectados, convites, tokens, webhooks de entrada, rascunhos, lembretes e mensagens salvas e agendadas. Depois, a conta fica ativa.",
+  secureKeep: "Selecione o que você sabe que é da pessoa. O restante é removido.",
   askForNewPassword: "Nova senha…",
   changePassword: "Alterar senha",
   passwordChanged: "Senha alterada",
@@ -1288,6 +1297,8 @@ const phrases = {
     "user.reset_second_factor": "{actor} redefiniu a autenticação de dois fatores de {target}.",
     "import.users": "{actor} importou {count}.",
     "import.map": "{actor} associou {count} de uma importação a contas existentes.",
+    "user.secure": "{actor} protegeu a conta roubada de {target}.",
+    "channel.restore": "{actor} restaurou {target} do backup de {point} como {channel_id}.",
     "import.members": "{actor} adicionou {count} a {target} em uma importação.",
     "import.role": "{actor} importou {target} com a função {role}.",
     "import.channel": "{actor} importou histórico para {target}.",
@@ -1758,6 +1769,9 @@ const phrases = {
   onlyThisComputer: "Este endereço só funciona neste computador. Altere-o antes de convidar outras pessoas.",
   needsHTTPS:
     "Este endereço não usa HTTPS. Os navegadores só permitem notificações, chaves de acesso e uso offline com HTTPS.",
+  deletedAtOnce: (time) =>
+    `Todas as mensagens e arquivos anteriores a ${time} serão excluídos imediatamente, inclusive os fixados.`,
+  typeToConfirm: (name) => `Digite “${name}” para confirmar`,
   deleteOldMessages: "Excluir mensagens antigas",
   deleteOldMessagesAbout: (days) =>
     `As mensagens com mais de ${
@@ -2528,7 +2542,7 @@ const phrases = {
     offAbout:
       "Este workspace não tem backup. Réplicas não protegem contra erros, ransomware ou a perda de um data center.",
     createKey: "Crie uma chave e guarde uma cópia em outra máquina:",
-    allowFolder: "O serviço só pode gravar em uma pasta depois que você permitir. O manual mostra como.",
+    runSetup: "Execute isto no servidor, com uma pasta em outro disco. O manual mostra como usar um bucket.",
     upgradeAbout: "Ainda não há backup de nada. Atualize todos os nós e execute “roost ctl upgrade finalize”.",
     lastPoint: "Último ponto de restauração",
     noPoint: "Nenhum ainda",

@@ -30,6 +30,19 @@ extension ClusterStatus {
         }.map(\.id)
     }
 
+    /// The shards of which these nodes have file chunks that another voter still lacks. A chunk that is lost everywhere
+    /// does not count, because waiting would not help.
+    package func shards(lackingFilesWithout nodes: Set<NodeID>) -> [ShardID] {
+        let reports = self.nodes.reduce(into: [NodeID: NodeHealth]()) { $0[$1.record.id] = $1.health }
+        return self.shards.filter { shard in
+            let voters = Set(shard.voters.filter(\.isAlive).map(\.node))
+            func missing(on some: Set<NodeID>) -> [Int] { some.compactMap { reports[$0]?.missingChunks[shard.id] } }
+            guard voters.allSatisfy({ reports[$0] != nil }), let least = missing(on: voters.intersection(nodes)).min()
+            else { return false }
+            return missing(on: voters.subtracting(nodes)).max() ?? .max > least
+        }.map(\.id)
+    }
+
     /// The shards without a majority that have a voter on this node, or may have one because no replica responds.
     package func shards(strandedByRemovalOf node: NodeID) -> [ShardID] {
         self.shards.filter { shard in

@@ -18,7 +18,7 @@ extension RouteTable {
                 InviteRoutes(actions: actions, limits: limits, mailAccess: mailAccess).routes,
                 provisioning.routes,
                 AccountRoutes(actions: actions).routes,
-                AccountAccessRoutes(actions: actions, signOn: signOn).routes,
+                AccountAccessRoutes(actions: actions, signIn: signIn, signOn: signOn).routes,
                 OriginRoutes(actions: actions).routes,
                 ErasureRoutes(actions: actions, signIn: signIn).routes,
                 WorkspaceRoutes(actions: actions, version: version).routes,

@@ -564,6 +564,9 @@ static const unsigned char web_source_ui_admin_setting_names_js[] = {
 static const unsigned char web_source_ui_admin_sign_on_js[] = {
 #embed "../../../Web/source/ui/admin/sign-on.js"
 };
+static const unsigned char web_source_ui_admin_stolen_account_js[] = {
+#embed "../../../Web/source/ui/admin/stolen-account.js"
+};
 static const unsigned char web_source_ui_admin_table_js[] = {
 #embed "../../../Web/source/ui/admin/table.js"
 };
@@ -2154,6 +2157,7 @@ const struct page_file page_files[] = {
     {"source/ui/admin/setting-advice.js", BYTES(web_source_ui_admin_setting_advice_js)},
     {"source/ui/admin/setting-names.js", BYTES(web_source_ui_admin_setting_names_js)},
     {"source/ui/admin/sign-on.js", BYTES(web_source_ui_admin_sign_on_js)},
+    {"source/ui/admin/stolen-account.js", BYTES(web_source_ui_admin_stolen_account_js)},
     {"source/ui/admin/table.js", BYTES(web_source_ui_admin_table_js)},
     {"source/ui/admin/warnings.js", BYTES(web_source_ui_admin_warnings_js)},
     {"source/ui/admin/workspace-card.js", BYTES(web_source_ui_admin_workspace_card_js)},

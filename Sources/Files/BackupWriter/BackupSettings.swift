@@ -5,12 +5,13 @@ package struct BackupSettings: Sendable {
     package let archive: Archive
     let interval: Duration
     let keep: Duration
-    let retention: LongRetention
+    let retention: LongRetention.Request
     let calls: ArchiveCalls
     let dataDirectory: String
 
-    package init(archive: Archive, interval: Duration, keep: Duration, retention: LongRetention, dataDirectory: String)
-    {
+    package init(
+        archive: Archive, interval: Duration, keep: Duration, retention: LongRetention.Request, dataDirectory: String
+    ) {
         let calls = ArchiveCalls()
         self.calls = calls
         self.archive = archive.with(store: WatchedStore(store: archive.store, calls: calls))

@@ -36,8 +36,10 @@ struct Caretaker {
         let firstPause = await self.scrub.firstPause()
         var nextScrub = ContinuousClock.now + firstPause
         self.isResting = firstPause > .zero
+        await self.findOtherClusters()
         while true {
             if nextExpiry <= .now {
+                await self.findOtherClusters()
                 let hasExpired = try await self.expire()
                 expiryPause = min(hasExpired ? expiryPause * 2 : .seconds(60), interval)
                 nextExpiry = .now + expiryPause
@@ -45,6 +47,23 @@ struct Caretaker {
             if self.isResting, self.context.progress.takeScrubRequest() { nextScrub = .now }
             if nextScrub <= .now { nextScrub = try await ContinuousClock.now + self.stepScrub() }
             try await Task.sleep(until: min(nextExpiry, nextScrub, .now + .seconds(1)))
+        }
+    }
+
+    /// Their points keep deleted data, and only an operator knows whether they are still needed.
+    private func findOtherClusters() async {
+        do {
+            let others = try await self.context.settings.archive.clusters().map(\.id).filter {
+                $0 != self.context.cluster
+            }
+            let message = """
+                the archive also holds the points of \(others.prefix(5).map { "cluster \($0)" }.joined(separator: ", ")), \
+                which this cluster does not expire; see "The archive after a restore" in docs/admin/restore.md
+                """
+            self.context.progress.setOtherClusters(others.isEmpty ? nil : message)
+        } catch {
+            // The writer meets the same fault, and reports it.
+            self.context.logger.debug("Cannot list the archive's clusters", metadata: ["error": "\(error)"])
         }
     }
 
@@ -96,6 +115,7 @@ struct Caretaker {
                 try await self.archive.saveNotes()
             }
             if isEnd {
+                await self.findOtherClusters()
                 self.context.progress.endedScrub()
                 await self.context.publishHealth(of: self.archive)
             }

@@ -39,6 +39,7 @@ actor PointWriter {
     private var nextCatchUp = ContinuousClock.now
     private var pointCount = 0
     private var isPointWanted = false
+    private var writtenAt: Timestamp?
     private var renewal: BaseRenewal?
 
     private static let cutsMax = 8
@@ -90,6 +91,13 @@ actor PointWriter {
     var isMaintenanceDue: Bool {
         get async {
             if self.isPointWanted || self.renewal?.isDone == true { return true }
+            // An idle cluster writes a point a day, so that an old last point always means a stopped backup.
+            let idleMax = max(self.context.settings.interval, .seconds(86_400))
+            if let writtenAt,
+                .milliseconds(abs(self.context.router.now.milliseconds - writtenAt.milliseconds)) >= idleMax
+            {
+                return true
+            }
             let repairs: Repairs = await self.archive.repairs()
             if !repairs.excluding(self.stoppedShards).isEmpty { return true }
             for copier in self.copiers where !self.stoppedShards.contains(copier.shard) {
@@ -280,6 +288,7 @@ actor PointWriter {
     private func noteWritten(_ point: RestorePoint, without stopped: Set<ShardID>) {
         let before: [ShardID] = self.lastPoint?.stopped.map(\.shard) ?? []
         self.lastPoint = point
+        self.writtenAt = self.context.router.now
         self.faults.wrotePoint(without: stopped)
         guard stopped != Set(before) else { return }
         guard let summary = self.faults.summary else {

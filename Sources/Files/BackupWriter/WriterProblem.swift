@@ -81,6 +81,9 @@ struct WriterCondition: Sendable {
     /// What an acceptance left behind. An operator chose that, so it has no gauge to alert on.
     var leftBehind: (message: String, until: ContinuousClock.Instant)?
 
+    /// Names the archive's other clusters, such as the one from before a restore.
+    var otherClusters: String?
+
     /// Failures come first.
     var findings: [Finding] { WriterProblem.allCases.compactMap(self.finding) }
 
@@ -139,6 +142,9 @@ extension WriterDetails: Wire {
         if let left = condition.leftBehind, ContinuousClock.now < left.until {
             self.problems.append(
                 BackupStatus.Problem(code: "writes_left_behind", isFailure: false, message: left.message))
+        }
+        if let message = condition.otherClusters {
+            self.problems.append(BackupStatus.Problem(code: "other_clusters", isFailure: false, message: message))
         }
         let pass = condition.archive.lastPass
         (self.scrub.finishedAt, self.scrub.objects, self.scrub.bytes) = (

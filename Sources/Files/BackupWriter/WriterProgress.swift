@@ -158,6 +158,8 @@ final class WriterProgress: Sendable {
         self.state.withLock { $0.condition.leftBehind = (message: message, until: end) }
     }
 
+    func setOtherClusters(_ message: String?) { self.state.withLock { $0.condition.otherClusters = message } }
+
     func setExpiryError(_ error: String?) {
         if error != nil { self.failures.increment() }
         self.state.withLock { $0.condition.expiryError = error }

@@ -156,9 +156,10 @@ package final class FileDuty: LeaderDuty, @unchecked Sendable {
                     "File exceeds the virus scanner's size limit and was accepted unscanned",
                     metadata: ["file": "\(file.id)", "size": "\(file.size)"])
             }
-            _ = try await router.perform(
-                SettleFile(
-                    file.id, .clean, sha256: clean.sha256, preview: clean.preview, changed: clean.changed))
+            var command = SettleFile(
+                file.id, .clean, sha256: clean.sha256, preview: clean.preview, changed: clean.changed)
+            command.isTooLargeToScan = clean.isTooLargeToScan && router.directory.registry.activeVersion >= .seventh
+            _ = try await router.perform(command)
         case .infected(let signature):
             _ = try await router.perform(SettleFile(file.id, .infected))
             try await self.note("file.infected", file, AuditDetail(name: "signature", value: signature), router)

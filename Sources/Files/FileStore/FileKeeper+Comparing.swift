@@ -101,8 +101,11 @@ extension FileKeeper {
     ) async throws(CancellationError) -> (named: NamedChunks, missing: Int, hadAll: Bool)? {
         var missing = 0
         var hadAll = true
+        defer { self.state.withLock { $0.fetching[shard] = nil } }
         let named = try await self.named(in: shard, after: first, consistency) { chunks throws(CancellationError) in
             guard let has = await self.has(chunks, of: shard) else { return false }
+            let lacking = missing + has.count { !$0 }
+            if lacking > 0 { self.state.withLock { $0.fetching[shard] = lacking } }
             for (chunk, isHere) in zip(chunks, has) where !isHere {
                 hadAll = false
                 if try await !self.repair(chunk, of: shard, from: keepers) { missing += 1 }

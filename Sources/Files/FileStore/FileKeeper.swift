@@ -60,6 +60,8 @@ package final class FileKeeper: Sendable {
     struct State {
         var statistics = FileKeeperStatistics()
         var missing: [ShardID: Int] = [:]
+        /// At least so many chunks are missing in the shard that is being compared.
+        var fetching: [ShardID: Int] = [:]
         var comparisons: [ShardID: Comparison] = [:]
         /// How many chunks each shard's files named in their last full listing.
         var namedCounts: [ShardID: Int] = [:]
@@ -100,6 +102,11 @@ package final class FileKeeper: Sendable {
             }
             return statistics
         }
+    }
+
+    /// How many chunks this disk lacks of each shard, as far as it has compared them. It is empty with a bucket.
+    package var missingChunks: [ShardID: Int] {
+        self.store.target == nil ? self.state.withLock { $0.missing.merging($0.fetching, uniquingKeysWith: max) } : [:]
     }
 
     /// Works until the task is cancelled.

@@ -26,6 +26,9 @@ package struct ResolvedNotification: Sendable, Hashable {
         if self.record.kind == .approval { return "/#/admin/integrations" }
         if self.record.kind == .scriptToken { return "/#/admin/script-tokens" }
         if self.record.kind == .serverFault { return "/#/admin/overview" }
+        if self.record.kind == .retentionShortened, let actor = self.record.actor {
+            return "/#/admin/audit?actor_id=\(actor)"
+        }
         if self.record.kind.isAboutHold { return "/#/admin/holds" }
         guard let message = self.record.message, self.channel != nil else { return "/#/inbox" }
         if let thread = self.thread { return "/#/c/\(message.channel)/t/\(thread.seq)/\(message.seq)" }

@@ -70,7 +70,8 @@ package final class Importer: Sendable {
         let restricted = try await RestrictedChannels(
             in: export, self.options.publicChoice, server: self.server, keys: keys)
         let later = try await LaterRoutes(self.server)
-        let people = try await self.importPeople(of: export, keys: keys, warnings: restricted.warnings)
+        let general = try await UnusedGeneral(export, keys: keys, server: self.server)
+        let people = try await self.importPeople(of: export, keys: keys, warnings: restricted.warnings, general)
         if reader.hasSlackIDs {
             self.add(try await later.keep(people.slackIDs + Self.slackIDs(of: export), isDryRun: self.options.isDryRun))
         }
@@ -78,7 +79,8 @@ package final class Importer: Sendable {
         try await restricted.publish(isDryRun: self.options.isDryRun, self.add)
         let accounts = people.accounts
         let (plans, importedUntil) = try await self.plan(
-            export, accounts: accounts, publicKeys: restricted.publicKeys, keys: keys, now: now)
+            export, accounts: accounts, publicKeys: restricted.publicKeys, keys: keys, now: now,
+            assumedFree: self.options.isDryRun && general?.holdsName == true ? UnusedGeneral.name : nil)
         let lastAt = export.channels.map(\.lastAt).max() ?? 0
         self.add(try await people.applyLosses(isOlderExport: lastAt < importedUntil))
         self.leavers.withLock { $0 = Set(people.leavers.map(\.description)) }
@@ -95,6 +97,9 @@ package final class Importer: Sendable {
             plan.id.map { ChannelImport(plan: plan, id: $0, run: run) }
         }
         _ = try await channels.concurrentMap(width: Self.channelsInFlight) { try await $0.perform() }
+        if !self.options.isDryRun, let general, let id = plans.first(where: { $0.keys == [general.key] })?.id {
+            try await general.passOnDefault(to: id)
+        }
     }
 
     /// For the active people of the export who cannot sign in yet. Call it after `run`.
@@ -121,8 +126,7 @@ package final class Importer: Sendable {
     ///
     /// - Returns: the workspace's retention in days.
     private func checkCluster() async throws -> Int64? {
-        struct Settings: Decodable { let retention_days, retention_days_min, retention_days_max: UInt32? }
-        let settings: Settings = try await self.server.get("/v1/admin/settings")
+        let days = try await self.server.retentionDays()
         let probe = JSONWriter.object { writer in
             writer.field("dry_run", true)
             writer.objects("users", ["probe"]) { writer, name in
@@ -136,9 +140,7 @@ package final class Importer: Sendable {
             throw ImportFailure(
                 "this node's release cannot import; upgrade all nodes, then run 'roost ctl upgrade finalize'")
         }
-        var policy = ChannelPolicy()
-        (policy.retentionDaysMin, policy.retentionDaysMax) = (settings.retention_days_min, settings.retention_days_max)
-        return policy.bounded(retentionDays: settings.retention_days).map { Int64($0) }
+        return days
     }
 
     private func read(_ reader: any ExportReader, now: Int64) throws -> ExportContents {
@@ -190,7 +192,9 @@ package final class Importer: Sendable {
         }
     }
 
-    private func importPeople(of export: ExportContents, keys: ImportKeys, warnings: [String]) async throws
+    private func importPeople(
+        of export: ExportContents, keys: ImportKeys, warnings: [String], _ general: UnusedGeneral?
+    ) async throws
         -> PeopleImport
     {
         let people = export.people
@@ -210,6 +214,9 @@ package final class Importer: Sendable {
             unfetchedFiles: export.unfetchedFiles, namesakes: try await step.namesakes(among: people),
             unverified: try await step.countUnverified(among: people), besides: warnings)
         self.started.store(true, ordering: .relaxed)
+        if let change = try await general?.makeWay(isDryRun: self.options.isDryRun) {
+            self.state.withLock { $0.add(change) }
+        }
         defer {
             self.state.withLock { [step] report in
                 report.users = step.accounts.mapValues {
@@ -224,7 +231,7 @@ package final class Importer: Sendable {
 
     private func plan(
         _ export: ExportContents, accounts: [String: ImportedPerson], publicKeys: Set<String>, keys: ImportKeys,
-        now: Int64
+        now: Int64, assumedFree: String?
     ) async throws -> (plans: [ChannelPlan], importedUntil: Int64) {
         var changes = ImportReport()
         struct Caller: Decodable { let id: String }
@@ -235,7 +242,7 @@ package final class Importer: Sendable {
         var plans = ChannelPlan.all(
             in: export, accounts: accounts, publicKeys: publicKeys, importer: importer, now: now, report: &changes)
         var naming = ChannelNaming(server: self.server, keys: keys)
-        try await naming.name(&plans)
+        try await naming.name(&plans, assumedFree: assumedFree)
         changes.add(naming.changes)
         self.state.withLock { [plans] report in
             for plan in plans {

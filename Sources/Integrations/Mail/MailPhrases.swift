@@ -116,6 +116,44 @@ struct MailPhrases {
             zh: "此链接在 1 小时内有效，且只能使用一次。如果这不是你本人的请求，请忽略此邮件，你的密码不会改变。")
     }
 
+    // MARK: Changes of an account
+
+    var passwordChanged: String {
+        self.say(
+            en: "Your password was changed",
+            de: "Dein Passwort wurde geändert",
+            ja: "パスワードが変更されました",
+            es: "Se ha cambiado tu contraseña",
+            fr: "Votre mot de passe a été modifié",
+            pt: "Sua senha foi alterada",
+            zh: "你的密码已更改")
+    }
+    var secondFactorChanged: String {
+        self.say(
+            en: "Your two-factor authentication was changed",
+            de: "Deine Zwei-Faktor-Authentifizierung wurde geändert",
+            ja: "2要素認証の設定が変更されました",
+            es: "Se ha cambiado tu autenticación en dos pasos",
+            fr: "Votre authentification à deux facteurs a été modifiée",
+            pt: "Sua autenticação de dois fatores foi alterada",
+            zh: "你的双重验证设置已更改")
+    }
+    func accountChangedText(_ username: String) -> String {
+        self.say(
+            en:
+                "This concerns your account @\(username). If you did not make or request this change, tell an administrator now.",
+            de:
+                "Das betrifft dein Konto @\(username). Wenn du diese Änderung nicht vorgenommen oder angefordert hast, informiere sofort einen Admin.",
+            ja: "アカウント @\(username) に関するお知らせです。この変更にお心当たりがない場合は、すぐに管理者に連絡してください。",
+            es:
+                "Esto afecta a tu cuenta @\(username). Si no has hecho ni solicitado este cambio, avisa ahora a un administrador.",
+            fr:
+                "Cela concerne votre compte @\(username). Si vous n’avez ni fait ni demandé cette modification, prévenez immédiatement un administrateur.",
+            pt:
+                "Isso se refere à sua conta @\(username). Se você não fez nem pediu essa alteração, avise um administrador agora.",
+            zh: "此更改涉及你的账号 @\(username)。如果不是你本人操作或请求的，请立即告知管理员。")
+    }
+
     // MARK: Invite
 
     var inviteHeading: String {
@@ -322,6 +360,16 @@ struct MailPhrases {
             fr: "Le créateur d’un jeton de script n’est plus administrateur. Le jeton fonctionne encore, vérifiez-le.",
             pt: "Quem criou um token de script não é mais administrador. O token ainda funciona, por isso revise-o.",
             zh: "某个脚本令牌的创建者已不再是管理员。该令牌仍然有效，请检查。")
+    }
+    var retentionShortened: String {
+        self.say(
+            en: "Message retention was shortened",
+            de: "Die Aufbewahrungsfrist wurde verkürzt",
+            ja: "メッセージの保持期間が短縮されました",
+            es: "Se ha acortado la retención de mensajes",
+            fr: "La conservation des messages a été raccourcie",
+            pt: "A retenção de mensagens foi reduzida",
+            zh: "消息保留期已缩短")
     }
     var guest: String {
         self.say(

@@ -54,6 +54,9 @@ struct MailWriter: Sendable {
             content = phrases.content(phrases.resetHeading, phrases.resetText(work.user.username))
             content.button = .init(label: phrases.resetButton, url: "\(self.baseURL)/#/reset/\(token())")
             content.notes = [phrases.resetNote]
+        case .passwordChanged, .secondFactorChanged:
+            let heading = mail.kind == .passwordChanged ? phrases.passwordChanged : phrases.secondFactorChanged
+            content = phrases.content(heading, phrases.accountChangedText(work.user.username))
         case .serverFault:
             content = phrases.content(phrases.serverFaultHeading, phrases.serverFaultText)
             content.button = .init(label: phrases.serverFaultButton, url: "\(self.baseURL)/#/admin/overview")
@@ -130,6 +133,7 @@ struct MailWriter: Sendable {
     private func describe(_ found: ResolvedNotification, _ phrases: MailPhrases) -> (author: String, text: String) {
         let record = found.record
         if record.kind == .provisioningStopped { return (phrases.provisioningStopped, "") }
+        if record.kind == .retentionShortened { return (phrases.retentionShortened, "") }
         if record.kind == .report { return (phrases.report, "") }
         if record.kind == .approval { return (phrases.approval, "") }
         if record.kind == .scriptToken { return (phrases.scriptToken, "") }

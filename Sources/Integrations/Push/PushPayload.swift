@@ -141,7 +141,7 @@ extension PushPayload {
             .reminder: phrases.reminder, .scheduledFailed: phrases.scheduledFailed,
             .provisioningStopped: phrases.provisioningStopped, .report: phrases.report, .approval: phrases.approval,
             .scriptToken: phrases.scriptToken, .holdReleased: phrases.holdReleased, .holdEnding: phrases.holdEnding,
-            .serverFault: phrases.serverFault,
+            .serverFault: phrases.serverFault, .retentionShortened: phrases.retentionShortened,
         ]
         if let title = titles[record.kind] {
             fallback = title

@@ -14,6 +14,7 @@ struct PushPhrases: Sendable {
     let approval: String
     let scriptToken: String
     let serverFault: String
+    let retentionShortened: String
     let holdReleased: String
     let holdEnding: String
     let test: String
@@ -33,6 +34,7 @@ struct PushPhrases: Sendable {
                 approval: "Eine Integration wartet auf Freigabe",
                 scriptToken: "Skript-Tokens prüfen",
                 serverFault: "Der Server braucht Aufmerksamkeit",
+                retentionShortened: "Die Aufbewahrungsfrist wurde verkürzt",
                 holdReleased: "Ein Legal Hold wurde aufgehoben",
                 holdEnding: "Ein Legal Hold endet innerhalb eines Tages",
                 test: "Testbenachrichtigung",
@@ -48,6 +50,7 @@ struct PushPhrases: Sendable {
                 approval: "連携が承認を待っています",
                 scriptToken: "スクリプトトークンを確認してください",
                 serverFault: "サーバーへの対応が必要です",
+                retentionShortened: "メッセージの保持期間が短縮されました",
                 holdReleased: "リーガルホールドが解除されました",
                 holdEnding: "リーガルホールドが 1 日以内に終了します", test: "テスト通知",
                 testBody: "このデバイスでプッシュ通知を受信できます。",
@@ -62,6 +65,7 @@ struct PushPhrases: Sendable {
                 approval: "Una integración espera aprobación",
                 scriptToken: "Revisa los tokens de script",
                 serverFault: "El servidor necesita atención",
+                retentionShortened: "Se ha acortado la retención de mensajes",
                 holdReleased: "Se ha liberado una retención legal",
                 holdEnding: "Una retención legal termina en menos de un día",
                 test: "Notificación de prueba",
@@ -77,6 +81,7 @@ struct PushPhrases: Sendable {
                 approval: "Une intégration attend une approbation",
                 scriptToken: "Vérifiez les jetons de script",
                 serverFault: "Le serveur nécessite une intervention",
+                retentionShortened: "La conservation des messages a été raccourcie",
                 holdReleased: "Une conservation légale a été levée",
                 holdEnding: "Une conservation légale prend fin d’ici un jour",
                 test: "Notification de test",
@@ -92,6 +97,7 @@ struct PushPhrases: Sendable {
                 approval: "Uma integração aguarda aprovação",
                 scriptToken: "Revise os tokens de script",
                 serverFault: "O servidor precisa de atenção",
+                retentionShortened: "A retenção de mensagens foi reduzida",
                 holdReleased: "Uma retenção legal foi liberada",
                 holdEnding: "Uma retenção legal termina em até um dia",
                 test: "Notificação de teste",
@@ -107,6 +113,7 @@ struct PushPhrases: Sendable {
                 approval: "有一个集成等待审批",
                 scriptToken: "请检查脚本令牌",
                 serverFault: "服务器需要处理",
+                retentionShortened: "消息保留期已缩短",
                 holdReleased: "一项法律保留已被解除",
                 holdEnding: "一项法律保留将在一天内结束",
                 test: "测试通知",
@@ -122,6 +129,7 @@ struct PushPhrases: Sendable {
                 approval: "An integration is waiting for approval",
                 scriptToken: "Review the script tokens",
                 serverFault: "The server needs attention",
+                retentionShortened: "Message retention was shortened",
                 holdReleased: "A legal hold was released",
                 holdEnding: "A legal hold ends within a day",
                 test: "Test notification",

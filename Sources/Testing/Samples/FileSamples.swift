@@ -45,8 +45,11 @@ extension ValueGenerator {
         var (cut, encoded) = (record, record)
         cut.textExtent = .part
         encoded.textEncoding = "e"
+        var (large, settling) = (record, SettleFile(file, .clean))
+        (large.isTooLargeToScan, settling.isTooLargeToScan) = (true, true)
         return TextExtent.allCases.map { Sample("\($0)", $0) } + [
-            Sample("textExtent", cut), Sample("textEncoding", encoded),
+            Sample("textExtent", cut), Sample("textEncoding", encoded), Sample("isTooLargeToScan", large),
+            Sample("isTooLargeToScan", AnyCommand(settling), type: "SettleFile"),
             Sample("extent", AnyCommand(PutFileText(file, "a", extent: .part)), type: "PutFileText"),
             Sample("encoding", AnyCommand(PutFileText(file, "a", encoding: "e")), type: "PutFileText"),
         ]

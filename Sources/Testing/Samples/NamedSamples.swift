@@ -13,6 +13,9 @@ extension ValueGenerator {
         // This sets both of its tagged fields.
         var timers: TimersDue = TimersDue()
         timers.spared.addDeletions(in: channel)
+        let administrator = Principal(user: person, role: .admin, session: SessionID(high: 1, low: 1))
+        var securing = SetStanding(person, role: nil, isDeactivated: true, policy: .keep, by: administrator)
+        securing.removesHooks = true
         let values: [Sample] = [
             Sample("spared.postponed", AnyCommand(timers), type: "TimersDue"),
             Sample("spared.skipped", AnyCommand(timers), type: "TimersDue"),
@@ -42,6 +45,9 @@ extension ValueGenerator {
             Sample("relayErasures", ShardEffect.relayErasures([ErasedAccount(erasure, username: "a")])),
             Sample("demoteBots", ShardEffect.demoteBots([person], owner: person, from: .admin, to: .member)),
             Sample("serverFault", ShardEffect.serverFault(person)),
+            Sample("retentionShortened", ShardEffect.retentionShortened(by: person, administrator: nil)),
+            Sample("retention_shortened", NotificationKind.retentionShortened),
+            Sample("removesHooks", AnyCommand(securing), type: "SetStanding"),
             Sample("server_fault", NotificationKind.serverFault),
             Sample("any", Uploader(person, bytes: 300)),
             Sample("reopenInbox", ShardEffect.reopenInbox(person)),

@@ -175,21 +175,22 @@ private struct History {
         #expect(try await !self.test.has("file 3"))
     }
 
-    @Test func `a writer without the options deletes daily points only after half of the retention`() async throws {
+    @Test func `only a lower option deletes daily points, and only after half of the retention`() async throws {
         let first = try await self.fiveDays()
-        let (keep, wanted) = (TestArchive.keep, LongRetention(days: 30))
+        let (keep, wanted) = (TestArchive.keep, LongRetention.Request(days: 30))
         var start = ContinuousClock.now
         for step in [0, 1.1] { try await first.expire(at: start + keep * step, retention: wanted) { _ in [] } }
         let count = try self.test.paths("/points/").count
         #expect(count == 5)
 
         /// Each call is another writer, which runs for so many times `keep`.
-        func run(for part: Double, _ retention: LongRetention = LongRetention()) async throws -> String? {
+        func run(for part: Double, _ retention: LongRetention.Request = .init(days: 0)) async throws -> String? {
             let writer = try await self.test.writer(claim: self.test.claim())
             start = .now
             for step in [0, part] { try await writer.expire(at: start + keep * step, retention: retention) { _ in [] } }
             return await writer.retentionWarning
         }
+        #expect(try await run(for: 0.6, .init()) == nil)
         #expect(try await run(for: 0.3)?.contains("--backup-keep-daily 30 --backup-keep-monthly 0") == true)
         #expect(try await run(for: 0, wanted) == nil)
         #expect(try await run(for: 0.3) != nil)

@@ -25,7 +25,7 @@ COMMANDS = {heading: blocks for page in ("backup.md", "restore.md", "backup-refe
             if (blocks := commands(page, heading))}
 NEW_KEY, NEW_FOLDER, SETTINGS = COMMANDS["Turn on backups"]
 SET_ASIDE, RESTORE, START = COMMANDS["Restore the workspace"]
-RESTORE_COPY, SERVE_COPY = COMMANDS["Rehearse a restore"][0].splitlines()
+RESTORE_COPY, SERVE_COPY = COMMANDS["Rehearse a restore, or make a staging copy"][0].splitlines()
 SERVICE = "set -a; . /etc/roost/roost.env; exec roost serve --data /var/lib/roost"
 # Like the real one, it passes credentials on only with -E. `roost config` reads the service's settings.
 SUDO = """#!/bin/bash
@@ -240,7 +240,7 @@ def test_objects_come_back_from_a_versioned_bucket(tmp_path):
 def test_the_pages_have_no_other_commands():
     assert list(COMMANDS) == [
         "Turn on backups", "Check the backup", "Verify every day", "In a bucket", "At another provider",
-        "Keep daily and monthly points", "Restore the workspace", "The archive after a restore", "Rehearse a restore",
+        "Keep daily and monthly points", "Restore the workspace", "The archive after a restore", "Rehearse a restore, or make a staging copy",
         "Restore files into a bucket", "Restore without a shard", "Get objects back from a versioned bucket"]
 
 

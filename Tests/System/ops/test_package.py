@@ -271,7 +271,7 @@ def test_the_backup_steps_work_under_systemd(debian):
     server.wait_ready()
     eventually(lambda: "can be restored" in debian.attempt(verify).stdout, "a restore point")
 
-    restore_copy, serve_copy = commands("restore.md", "Rehearse a restore")[0].splitlines()
+    restore_copy, serve_copy = commands("restore.md", "Rehearse a restore, or make a staging copy")[0].splitlines()
     debian.run(f"{restore_copy}; systemd-run --unit rehearsal {serve_copy}")
     copy = login(Server("http://127.0.0.1:8090").wait_ready(), "ada")
     assert [message["text"] for message in copy.history(channel)] == ["hello"]

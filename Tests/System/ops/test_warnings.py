@@ -99,7 +99,8 @@ def test_every_place_gives_the_same_name_and_remedy(name, tmp_path, paged):
         remedy, check = warning["remedy"], site.check()
         assert warning["severity"] == severity and check.returncode == (severity == "fault"), check.stderr
         assert any(remedy in line and f"[{severity}: {name}]" in line for line in check.stderr.splitlines())
-        [finding] = [each for each in site.doctor() if each["message"].startswith(name)]
+        finding, *others = [each for each in site.doctor() if each["message"].startswith(name)]
+        assert len(others) + 1 == check.stderr.count(f": {name}]")
         assert remedy in finding["advice"] and (finding["status"] == "failure") == (severity == "fault")
         assert site.metric(name) == 1
         site.page.go("#/admin/overview")

@@ -147,6 +147,15 @@ def test_search_finds_tasks_first_and_asks_no_other_host(address):
             "iOS app": "guide/devices.html",
             "bots send images": "api/bots.html",
             "bot rate limit too many requests": "api/bots.html",
+            "migrate server": "admin/cluster.html",
+            "back to one node": "admin/cluster.html",
+            "subpath": "admin/tls-and-proxies.html",
+            "caddy": "admin/tls-and-proxies.html",
+            "cloudflare": "admin/tls-and-proxies.html",
+            "LAN": "admin/tls-and-proxies.html",
+            "staging": "admin/restore.html",
+            "restore deleted channel": "admin/restore.html",
+            "uninstall": "admin/install.html",
             "kuber": "admin/kubernetes.html",
         }.items():
             field.clear()

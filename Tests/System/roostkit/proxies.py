@@ -85,7 +85,7 @@ class Proxy:
             pytest.skip("nginx is missing: run scripts/setup --tests")
         (site,) = examples("nginx")
         if self.kind == "nginx-path":
-            (locations,) = examples("Serve Roost under a path")
+            (locations,) = examples("Serve Roost under a subpath")
             site = re.sub(r"(?m)(^ *location .*\n)+", locations, site)
         # Stands in for the system's nginx.conf: one process, and no files outside the test's folder.
         paths = "".join(

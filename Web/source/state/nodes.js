@@ -12,6 +12,15 @@ export const nodes = { addresses: [home], at: 0, members: [], urls: [], here: nu
 /** Where requests go now. */
 export const here = () => nodes.addresses[nodes.at]
 
+/**
+ * Behind a proxy, a node writes the workspace's public URL into signed URLs, but the client may have been opened at another
+ * name. The signature is valid there too.
+ */
+export function signedURLHere(url) {
+  const [, base, path] = /^(https?:[^?]*)(\/(?:s3\/files|v1\/links)\/.*)$/.exec(url) ?? []
+  return !path || nodes.addresses.includes(base) ? url : new URL(here() + path, location.href).href
+}
+
 /** Leaves a node that failed. Who comes late, when others have left it already, changes nothing. */
 export function leave(address) {
   if (address === here()) nodes.at = (nodes.at + 1) % nodes.addresses.length

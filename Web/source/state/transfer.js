@@ -3,6 +3,7 @@
 
 import { phrases } from "../phrases.js"
 import { fromProxy, Problem } from "./http.js"
+import { signedURLHere } from "./nodes.js"
 import { connection } from "./socket.js"
 import { timeouts } from "./timeouts.js"
 
@@ -36,7 +37,7 @@ export function transfer({ method, url, headers }, bytes, { from, signal, onprog
     request.onload = () => (request.status < 300 ? succeed() : fail())
     request.onerror = request.onabort = fail
     signal.addEventListener("abort", stop)
-    request.open(method, url)
+    request.open(method, signedURLHere(url))
     for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value)
     if (to - from < bytes.size) request.setRequestHeader("content-range", `bytes ${from}-${to - 1}/${bytes.size}`)
     wait()

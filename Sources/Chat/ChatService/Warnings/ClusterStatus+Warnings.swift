@@ -164,9 +164,11 @@ extension ClusterStatus.Node {
 
 extension BackupStatus {
     package var warnings: [ClusterWarning] {
-        // An operator has chosen to leave those writes behind.
-        let problems = self.problems.filter { !$0.isFailure && $0.code != "writes_left_behind" }
-            .map { ClusterWarning(.backupProblem, "the backup has a problem: \($0.message)") }
+        // These two follow from an operator's choice.
+        let problems = self.problems.filter {
+            !$0.isFailure && !["writes_left_behind", "other_clusters"].contains($0.code)
+        }
+        .map { ClusterWarning(.backupProblem, "the backup has a problem: \($0.message)") }
         // The first point copies everything.
         if self.state == .starting, let lag = self.lagSeconds, lag > (self.point == nil ? 86_400 : 3_600) {
             return [ClusterWarning(.backupProblem, "the backup has made no point for \(lag / 3_600) h")] + problems

@@ -24,6 +24,8 @@ package struct NodeHealth: Sendable, Hashable, Wire {
 
     let warnings: [ClusterWarning]
     let settings: [Setting]
+    /// A shard has no entry until the node has compared its files with its disk.
+    package var missingChunks: [ShardID: Int] = [:]
 
     package init(warnings: [ClusterWarning], settings: [Setting] = []) {
         self.warnings = warnings
@@ -33,9 +35,18 @@ package struct NodeHealth: Sendable, Hashable, Wire {
     package func encode(into writer: inout ByteWriter) {
         writer.write(self.warnings)
         writer.write(self.settings)
+        writer.writeCount(self.missingChunks.count)
+        for (shard, count) in self.missingChunks.sorted(by: { $0.key < $1.key }) {
+            writer.write(shard)
+            writer.writeVariable(UInt64(count))
+        }
     }
 
     package init(from reader: inout ByteReader) throws(WireError) {
         self.init(warnings: try reader.readArray(), settings: try reader.readArray())
+        for _ in 0..<(try reader.readCount(bytesEach: 3)) {
+            let shard: ShardID = try reader.read()
+            self.missingChunks[shard] = Int(UInt32(clamping: try reader.readVariable()))
+        }
     }
 }

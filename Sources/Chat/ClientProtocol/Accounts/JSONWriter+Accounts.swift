@@ -92,6 +92,7 @@ extension JSONWriter {
         self.field("can_invite", !user.isBot && settings.allows(user.role, toInvite: .guest))
         self.field("needs_approval", settings.integrations == .approval && user.role != .admin)
         self.field("can_connect_apps", settings.oauthPolicy != .off && user.role > .guest && !user.isBot)
+        self.number("retention_days", settings.retentionDays)
         self.number("retention_days_min", policy.retentionDaysMin)
         self.number("retention_days_max", policy.retentionDaysMax)
         self.number("delete_window_seconds", policy.deleteWindowSeconds)

@@ -21,6 +21,7 @@ extension JSONWriter {
         self.field("content_type", file.contentType)
         self.field("sha256", file.sha256?.description)
         self.field("state", file.state.name)
+        if file.isTooLargeToScan { self.field("too_large_to_scan", true) }
         self.size(of: file.picture)
         self.field("has_thumbnail", file.preview != nil)
         self.field("text_state", file.textState?.name)

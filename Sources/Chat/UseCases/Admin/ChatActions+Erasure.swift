@@ -14,7 +14,7 @@ package struct ErasureStatus: Sendable {
 // The caller has checked the administrator's password.
 
 extension ChatActions {
-    /// The shards go on by themselves. A repeated request finishes what one that was cut off has left.
+    /// The shards go on by themselves, and `sweepReports` finishes what a request that was cut off has left.
     package func erase(_ user: UserID, messages: ErasedMessages, by actor: Principal) async throws {
         try self.requireFifthVersion(to: "erase a person")
         func reports() async throws -> [FlagID] {
@@ -102,6 +102,47 @@ extension ChatActions {
     }
 
     // MARK: Reports
+
+    /// Deletes the reports about erased messages and deleted channels that an interrupted request has left.
+    ///
+    /// - Parameter swept: the last audit entry that an earlier call covered.
+    /// - Returns: the last one that this call covers.
+    package func sweepReports(after swept: UInt64?) async throws -> UInt64? {
+        let accounts = self.chat.directory.accounts
+        guard self.hasFifthVersion, let admin = accounts.moderators.first(where: { accounts[$0]?.role == .admin })
+        else { return swept }
+        let actor = Principal(admin, as: .admin)
+        let entries = try await self.answer(ListAudit(AuditFilter(), before: nil, limit: 100, by: actor), .local)
+            .entries
+        let sinceErasure = entries.first {
+            $0.number == swept || ["user.erase", "channel.delete"].contains($0.note.action)
+        }
+        guard swept == nil || sinceErasure?.number != swept else { return entries.first?.number }
+        var (authors, channels) = (Set<UserID>(), Set<ChannelID>())
+        _ = try await self.flags(by: actor) { flag in
+            authors.insert(flag.author)
+            channels.insert(flag.message.channel)
+            return false
+        }
+        for author in authors where try await self.answer(GetErasure(of: author, in: .directory))?.messages != .delete {
+            authors.remove(author)
+        }
+        // The authors come first, because a channel's shard may be stopped.
+        try await self.delete(self.flags(by: actor) { authors.contains($0.author) }, by: actor)
+        for channel in channels where try await !self.isDeleted(channel, actor) { channels.remove(channel) }
+        try await self.delete(self.flags(by: actor) { channels.contains($0.message.channel) }, by: actor)
+        return entries.first?.number
+    }
+
+    /// Only this query tells a deleted channel from one that is private, or lost with its shard.
+    private func isDeleted(_ channel: ChannelID, _ actor: Principal) async throws -> Bool {
+        do {
+            _ = try await self.answer(GetImportProgress(channel, by: actor))
+            return false
+        } catch let problem as Problem where [.aborted, .alreadyExists, .notFound].contains(problem.code) {
+            return problem.code == .aborted
+        }
+    }
 
     /// A report quotes its message, so it goes with it.
     private func flags(by actor: Principal, where isGone: (FlagRecord) -> Bool) async throws -> [FlagID] {

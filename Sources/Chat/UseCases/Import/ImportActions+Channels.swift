@@ -3,6 +3,7 @@ import ChatModel
 import ChatService
 import ClientProtocol
 import ClusterModel
+import JSON
 
 package enum ChannelImportOutcome: Sendable {
     /// Or would be, in a dry run.
@@ -41,6 +42,18 @@ extension ImportActions {
         } catch let problem as Problem where problem.code == .aborted {
             return .deleted
         }
+    }
+
+    /// The copy lets the administrator read a channel that may have been closed to them, so the entry comes first.
+    package func auditRestore(of channel: ChannelID, at point: Timestamp, as copy: ChannelID) async throws {
+        let details = [
+            AuditDetail(name: "channel_id", value: copy.description),
+            AuditDetail(name: "point", value: CalendarTime(point).text),
+        ]
+        let note = AuditNote(
+            actor: self.actor.user, action: "channel.restore", target: channel.description, details: details,
+            at: self.actions.now())
+        try await self.actions.performRepeatedly(RecordAudit(note))
     }
 
     /// Makes a channel public that an earlier import left private. Does nothing for any other.

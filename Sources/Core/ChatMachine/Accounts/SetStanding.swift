@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import Placement
 
 /// An admin gives another role, deactivates or reactivates. nil: as it is.
 package struct SetStanding: DirectoryCommand {
@@ -11,6 +12,10 @@ package struct SetStanding: DirectoryCommand {
     package let isDeactivated: Bool?
     package let policy: ContentPolicy?
     package let actor: Principal
+    /// A deactivation also deletes the account's incoming webhooks, whose URLs a thief may know.
+    package var removesHooks: Bool = false
+
+    package static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.removesHooks, since: .seventh)]
 
     package init(_ user: UserID, role: Role?, isDeactivated: Bool?, policy: ContentPolicy?, by actor: Principal) {
         self.user = user
@@ -45,6 +50,11 @@ package struct SetStanding: DirectoryCommand {
         let account = try machine.setStanding(
             self.user, self.role, self.isDeactivated, self.policy, self.actor, &effects)
         if mayErase, let before { machine.completeErasure(of: before, self.policy, by: self.actor.user, &effects) }
+        if mayErase, self.removesHooks {
+            for shard in machine.map.shards {
+                machine.send(.removeHooks(ofBot: self.user), to: .shard(shard), &effects)
+            }
+        }
         return account
     }
 }

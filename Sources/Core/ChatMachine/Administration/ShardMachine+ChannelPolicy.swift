@@ -49,6 +49,25 @@ extension ShardMachine {
             actor: actor, action: "channel.retention", target: self.channels.values[index].record.id.description,
             details: [detail("from", old), detail("to", new)], at: self.clock)
         self.send(.audit(note), to: .directory, &effects)
+        let before = self.channelPolicy.bounded(retentionDays: old ?? self.workspaceCopy?.retentionDays)
+        guard self.rules >= .seventh, self.retentionDays(in: index) ?? .max < before ?? .max else { return }
+        self.send(.retentionShortened(by: actor, administrator: nil), to: .directory, &effects)
+    }
+
+    /// In the directory. The administrators can bring the history back only while a restore point has it.
+    mutating func notifyOfShorterRetention(by actor: UserID, _ effects: inout ApplyEffects) {
+        for user in self.directory.moderators.sorted() where user != actor && self.account(user)?.role == .admin {
+            self.send(.retentionShortened(by: actor, administrator: user), to: .user(user), &effects)
+        }
+    }
+
+    /// In the directory. A lower minimum counts too, because it lets the channels' shorter periods apply again.
+    mutating func reviewRetention(from old: WorkspaceSettings, by actor: UserID, _ effects: inout ApplyEffects) {
+        func periods(_ settings: WorkspaceSettings) -> [UInt32] {
+            [settings.retentionDays, 1, nil].map { settings.channelPolicy.bounded(retentionDays: $0) ?? .max }
+        }
+        guard self.rules >= .seventh, zip(periods(self.workspace), periods(old)).contains(where: <) else { return }
+        self.notifyOfShorterRetention(by: actor, &effects)
     }
 
     /// It binds authors of every role, on every route. It binds bots for any message, because the author may hold the

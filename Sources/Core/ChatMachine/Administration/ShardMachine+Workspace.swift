@@ -36,6 +36,7 @@ extension ShardMachine {
         effects.accountsChanged = true
         self.audit("workspace.update", "workspace", old.differences(from: new), by: actor.user, &effects)
         self.tellShards(of: state, unless: old, &effects)
+        self.reviewRetention(from: old, by: actor.user, &effects)
         return self.workspace
     }
 
@@ -63,6 +64,7 @@ extension ShardMachine {
         }
         if new.oauthPolicy != old.oauthPolicy { self.reviewGrants(by: actor.user, &effects) }
         if new.inviteRight != old.inviteRight { self.revokeUnbackedInvites(of: nil, &effects) }
+        self.reviewRetention(from: old, by: actor.user, &effects)
         var copies: [ShardEffect] = []
         if new.sessionLimits != old.sessionLimits { copies.append(.sessionLimitsChanged(new.sessionLimits)) }
         if new.channelPolicy != old.channelPolicy { copies.append(.channelPolicyChanged(new.channelPolicy)) }

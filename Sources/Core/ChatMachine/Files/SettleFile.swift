@@ -15,6 +15,9 @@ package struct SettleFile: FileCommand {
     package let preview: FilePreview?
     /// Pieces that have other bytes now, as many as before: their chunks take the old ones' place.
     package let changed: [FilePiece]
+    package var isTooLargeToScan: Bool = false
+
+    package static let taggedFields: [TaggedField<Self>] = [TaggedField(1, \.isTooLargeToScan, since: .seventh)]
 
     package init(
         _ file: FileID, _ state: FileState, sha256: Digest? = nil, preview: FilePreview? = nil,
@@ -51,6 +54,6 @@ package struct SettleFile: FileCommand {
     }
 
     package func decide(on machine: inout ShardMachine, _ effects: inout ApplyEffects) throws(Refusal) -> FileRecord {
-        try machine.settleFile(self.file, self.state, self.sha256, self.preview, self.changed, &effects)
+        try machine.settleFile(self, &effects)
     }
 }

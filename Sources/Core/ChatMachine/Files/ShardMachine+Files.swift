@@ -102,10 +102,8 @@ extension ShardMachine {
     // MARK: Looking through
 
     /// A clean file may turn out to be infected later.
-    mutating func settleFile(
-        _ file: FileID, _ state: FileState, _ sha256: Digest?, _ preview: FilePreview?, _ changed: [FilePiece],
-        _ effects: inout ApplyEffects
-    ) throws(Refusal) -> FileRecord {
+    mutating func settleFile(_ command: SettleFile, _ effects: inout ApplyEffects) throws(Refusal) -> FileRecord {
+        let (file, state, preview) = (command.file, command.state, command.preview)
         guard var record = self.keptFile(file) else { throw .notFound }
         guard record.state != .pending else { throw .conflict }
         record.state = state
@@ -113,7 +111,8 @@ extension ShardMachine {
             self.dropText(of: record, &effects)
             (record.text, record.textExtent) = (.absent, nil)
         }
-        record.sha256 = sha256 ?? record.sha256
+        record.sha256 = command.sha256 ?? record.sha256
+        record.isTooLargeToScan = command.isTooLargeToScan
         let key = RecordKey.of(file, piece: 0)
         if let preview {
             let piece = FilePiece(number: 0, tag: [], chunks: preview.chunks)
@@ -121,7 +120,7 @@ extension ShardMachine {
         } else if record.preview != nil {
             self.record(.drop(.filePiece, key: key), &effects)
         }
-        for piece in changed {
+        for piece in command.changed {
             self.record(
                 .keep(.filePiece, key: RecordKey.of(file, piece: piece.number), value: piece.encoded), &effects)
         }

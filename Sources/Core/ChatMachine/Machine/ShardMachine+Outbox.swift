@@ -118,6 +118,10 @@ extension ShardMachine {
         case .serverFault(let user):
             self.deliver(.serverFault, nil, from: nil, text: "", at: self.clock, to: user, isLoud: false, &effects)
             self.queueNotice(.serverFault, for: user, &effects)
+        case .retentionShortened(let actor, nil): self.notifyOfShorterRetention(by: actor, &effects)
+        case .retentionShortened(let actor, let user?):
+            self.deliver(
+                .retentionShortened, nil, from: actor, text: "", at: self.clock, to: user, isLoud: false, &effects)
         case .reopenInbox(let user): self.reopenInbox(of: user, &effects)
         case .ringEnded(let user, let call, let isMissed):
             self.endRing(of: call, for: user, isMissed: isMissed, &effects)

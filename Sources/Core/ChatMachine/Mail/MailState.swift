@@ -38,7 +38,7 @@ package struct MailState: Sendable, Equatable {
         switch mail.kind {
         case .reset: self.resets = (self.resets + [mail.at]).suffix(Self.resetsAnHourMax)
         case .verify: self.verifications = (self.verifications + [mail.at]).suffix(Self.verificationsAnHourMax)
-        case .holdReleased, .holdEnding, .serverFault: break
+        case .holdReleased, .holdEnding, .serverFault, .passwordChanged, .secondFactorChanged: break
         }
     }
 

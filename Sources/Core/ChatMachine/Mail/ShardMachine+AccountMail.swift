@@ -47,11 +47,19 @@ extension ShardMachine {
         guard let entry = self.users[user], var state = entry.extras.mail, entry.extras.profile.isEmailVerified,
             entry.record.deactivatedAt == nil
         else { return }
-        // Each notice follows a notification, so the inbox tells apart those of one log entry.
+        // Where a log entry has several notices for a user, each follows a notification.
         let nonce: UInt64 = StableHash.combined(self.changeVersion, entry.extras.inbox.next)
         state.add(AccountMail(kind: kind, nonce: nonce, stamp: entry.mailStamp, at: self.clock))
         self.put(state, of: user, &effects)
         self.announceDeliveries(for: user, &effects)
+    }
+
+    /// Reports a change that a thief may have made. A mail that still waits covers later changes too.
+    mutating func queueSecurityNotice(_ kind: AccountMail.Kind, for user: UserID, _ effects: inout ApplyEffects) {
+        let waiting = self.users[user]?.extras.mail?.waiting ?? []
+        guard self.rules >= .seventh, !waiting.contains(where: { $0.kind == kind && $0.expiresAt > self.clock })
+        else { return }
+        self.queueNotice(kind, for: user, &effects)
     }
 
     mutating func confirmAddress(_ request: ConfirmAddress, _ effects: inout ApplyEffects) throws(Refusal) {

@@ -82,7 +82,7 @@ extension ShardMachine {
         new.remember(request)
         self.put(new, of: user, &effects)
         switch command.change {
-        case .beginTOTP: break
+        case .beginTOTP: return
         case .confirmTOTP: self.auditFactors("user.add_totp", of: user, &effects)
         case .removeTOTP(let proof):
             if case .recovery = proof { self.auditRecoveryCode(of: user, &effects) }
@@ -93,6 +93,7 @@ extension ShardMachine {
             self.auditFactors("user.remove_passkey", of: user, details: [AuditDetail(id)], &effects)
         case .replaceRecoveryCodes: self.auditFactors("user.replace_recovery_codes", of: user, &effects)
         }
+        self.queueSecurityNotice(.secondFactorChanged, for: user, &effects)
     }
 
     private mutating func applying(
@@ -144,6 +145,7 @@ extension ShardMachine {
         factors.spentChallenges = old.spentChallenges
         factors.challengesSpentThrough = old.challengesSpentThrough
         self.put(factors, of: user, &effects)
+        if old.isEnrolled { self.queueSecurityNotice(.secondFactorChanged, for: user, &effects) }
     }
 
     // MARK: Storing

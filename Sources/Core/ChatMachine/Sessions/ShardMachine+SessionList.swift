@@ -41,6 +41,7 @@ extension ShardMachine {
         record.passwordHash = hash
         self.users.values[index].record = record
         self.record(.put(kind: .user, key: RecordKey.of(user), value: record.encoded), &effects)
+        self.queueSecurityNotice(.passwordChanged, for: user, &effects)
     }
 
     /// As `endSessions`, however many effects wait.

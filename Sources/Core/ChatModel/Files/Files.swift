@@ -157,10 +157,13 @@ package struct FileRecord: Hashable, Sendable, Extensible {
     package var textExtent: TextExtent?
     /// Of a text file, as browsers name it.
     package var textEncoding: String?
+    /// The file counts as clean only because it exceeds a limit of the virus scanner.
+    package var isTooLargeToScan: Bool = false
 
     package static let taggedFields: [TaggedField<Self>] = [
         TaggedField(1, \.textExtent, since: .sixth),
         TaggedField(2, \.textEncoding, since: .sixth),
+        TaggedField(3, \.isTooLargeToScan, since: .seventh),
     ]
 
     package init(

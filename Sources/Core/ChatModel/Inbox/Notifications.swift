@@ -31,6 +31,8 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
     case holdEnding = 14
     /// For administrators: the server has a lasting fault. It names none, because apps can read an inbox. Since data version 7.
     case serverFault = 15
+    /// For administrators: somebody else has shortened a retention period. It names no channel. Since data version 7.
+    case retentionShortened = 16
 
     package var isAboutHold: Bool { self == .holdReleased || self == .holdEnding }
 
@@ -54,6 +56,7 @@ package enum NotificationKind: UInt16, Sendable, Hashable, NamedCase {
         case .holdReleased: "hold_released"
         case .holdEnding: "hold_ending"
         case .serverFault: "server_fault"
+        case .retentionShortened: "retention_shortened"
         }
     }
 }

@@ -43,6 +43,7 @@ extension ShardEffect: Wire {
         case ringEnded = 34
         case reopenInbox = 40
         case serverFault = 41
+        case retentionShortened = 42
         case updateWatches = 138
         case beginWatches = 139
         case shardRecreated = 62
@@ -176,6 +177,10 @@ extension ShardEffect: Wire {
             writer.write(Kind.ring)
             writer.write(user)
             writer.write(ring)
+        case .retentionShortened(let actor, let administrator):
+            writer.write(Kind.retentionShortened)
+            writer.write(actor)
+            writer.write(administrator)
         case .serverFault(let user):
             writer.write(Kind.serverFault)
             writer.write(user)
@@ -356,6 +361,8 @@ extension ShardEffect: Wire {
                 try reader.read(), try reader.read(), actor: try reader.read(), at: try reader.read(),
                 try reader.readArray(bytesEach: 16))
         case .ring: self = .ring(try reader.read(), try reader.read())
+        case .retentionShortened:
+            self = .retentionShortened(by: try reader.read(), administrator: try reader.readOptional())
         case .serverFault: self = .serverFault(try reader.read())
         case .reopenInbox: self = .reopenInbox(try reader.read())
         case .ringEnded: self = .ringEnded(try reader.read(), try reader.read(), isMissed: try reader.read())

@@ -67,6 +67,8 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case reopenInbox(UserID)
     /// Notifies an administrator. Since data version 7.
     indirect case serverFault(UserID)
+    /// Without an administrator it is for the directory, which sends one to each. Since data version 7.
+    indirect case retentionShortened(by: UserID, administrator: UserID?)
     /// For the shard of the update's channels. Since data version 4.
     indirect case updateWatches(WatchUpdate)
     /// Data version 4 is active: the level `all`, which older versions only stored, now takes effect.
@@ -102,7 +104,7 @@ package enum ShardEffect: Hashable, Sendable {
     indirect case relayErasures([ErasedAccount])
     /// From the directory to every shard: the bots' owner has a lower role. Since data version 6, as is the next.
     indirect case demoteBots([UserID], owner: UserID, from: Role, to: Role)
-    /// From the directory to every shard: the bot has a new owner, and the old one knows its incoming webhooks.
+    /// From the directory to every shard: a bot's former owner, or a thief, knows the account's incoming webhooks.
     case removeHooks(ofBot: UserID)
     /// Data version 5 is active: each shard claims the addresses of its push devices.
     case beginPushClaims

@@ -79,8 +79,10 @@ package struct AccountMail: Hashable, Sendable {
         /// Since data version 6, as is `holdEnding`.
         case holdReleased = 3
         case holdEnding = 4
-        /// Since data version 7.
+        /// Since data version 7, as are the next two.
         case serverFault = 5
+        case passwordChanged = 6
+        case secondFactorChanged = 7
 
         /// Whether the user asks for it, and its link acts on the account.
         package var isRequested: Bool { self == .verify || self == .reset }
@@ -88,7 +90,7 @@ package struct AccountMail: Hashable, Sendable {
         /// How long the link is valid, or the notice worth sending.
         package var lifeMilliseconds: Int64 {
             switch self {
-            case .verify, .serverFault: 24 * 3_600_000
+            case .verify, .serverFault, .passwordChanged, .secondFactorChanged: 24 * 3_600_000
             case .reset: 3_600_000
             case .holdReleased, .holdEnding: Hold.releaseMilliseconds
             }

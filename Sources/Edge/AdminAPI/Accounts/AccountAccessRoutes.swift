@@ -13,6 +13,7 @@ import UseCases
 /// What an account is known by: its username, its address and its identities at providers.
 struct AccountAccessRoutes: Sendable {
     let actions: ChatActions
+    let signIn: SignInActions
     let signOn: SignOnActions
 
     var routes: [RestRoute] {
@@ -46,8 +47,30 @@ struct AccountAccessRoutes: Sendable {
                     call.context.logger)
                 return .noContent
             },
+            // A stored request would be a fingerprint of the password.
+            RestRoute(.post, "/v1/admin/users/:id/secure", .admin(.account), keying: .idempotent, doc: .secureUser) {
+                try await self.secure($0)
+            },
             RestRoute(.get, "/v1/admin/providers", .admin(.account), doc: .listProviders) { _ in self.providerList },
         ]
+    }
+
+    private func secure(_ call: RestCall) async throws -> RestAnswer {
+        let user: UserID = try call.pathID()
+        let (actor, body, logger) = (try call.actor, try await call.object(), call.context.logger)
+        let password = try PasswordResetRequest(body).newPassword
+        var fields = FieldReader(body)
+        let (address, providers) = (fields.optionalString("keep_email"), fields.optionalStrings("keep_providers") ?? [])
+        if let problem = fields.problem { throw problem }
+        try await self.actions.secureAccount(user, keeping: address, by: actor, logger) {
+            try await self.signIn.hash(password)
+        } unlinkIdentities: {
+            for key in try await self.signOn.identities(of: user).map(\.key) where !providers.contains(key.provider) {
+                guard try await !self.signOn.isManaged(key, of: user) else { continue }
+                try await self.signOn.removeIdentity(at: key.provider, from: user, by: actor, logger)
+            }
+        }
+        return .noContent
     }
 
     private var providerList: RestAnswer {

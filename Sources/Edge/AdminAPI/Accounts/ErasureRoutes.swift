@@ -86,10 +86,7 @@ extension RouteDoc {
             the direct conversations that remain, the id stays among the members. `delete` also deletes the \
             private conversations in which nobody else wrote.
 
-            Repeat a request that got no response or a 5xx, even if `state` is `done`: its last step deletes the \
-            resolved reports about the messages. Otherwise a repeat changes nothing, except that `delete` after \
-            `keep` deletes the messages.
-
+            A repeat changes nothing, except that `delete` after `keep` deletes the messages.
             The last active administrator gets 409 `conflict`, and a person whom a hold names 409 `on_hold`.
             """)
 
@@ -110,9 +107,6 @@ extension RouteDoc {
         description: """
             Its name becomes free, and its members' sockets get `member.left` and `channel.left`. You can delete \
             a private channel only if you are in it or it has no members.
-
-            Repeat a request that got no response or a 5xx, so that the channel's resolved reports are deleted \
-            too.
 
             The response is 409 `on_hold` if a hold covers the channel, any hold is pending, or a restore has \
             paused deleting.

@@ -61,6 +61,20 @@ extension RouteDoc {
         answers: [.noContent], refusals: [.unsupportedVersion],
         details: .init(subject: "user"))
 
+    static let secureUser: RouteDoc = RouteDoc(
+        "secureUser", .administration, "Lock a thief out of another person's account.", [.user],
+        body: .json([
+            .init("new_password", TextRule.password.schema),
+            .optional("keep_email", .described(.text, "The account's address is removed unless it is this one.")),
+            .optional("keep_providers", .described(.array(.text), "The providers whose identities stay linked.")),
+        ]),
+        answers: [.noContent], refusals: [.userErased, .unsupportedVersion], details: .init(subject: "user"),
+        description: """
+            It deactivates the account, replaces the password, and removes the second factors, incoming webhooks, \
+            script tokens and identities. An identity that LDAP or SCIM manages stays. It then reactivates the account.
+            After an error the account may still be deactivated, so repeat the request.
+            """)
+
     static let listProviders = RouteDoc(
         "listProviders", .administration, "List the sign-on providers, with the role that each gives a new account.",
         answers: [

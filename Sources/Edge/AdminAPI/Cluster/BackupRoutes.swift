@@ -142,6 +142,7 @@ extension RouteDoc {
             points because its options are lower.
             - `writes_left_behind`: `accept` went on without writes that only earlier points have. The message \
             gives the last such point, and until when it is kept.
+            - `other_clusters`: The archive holds the points of another cluster, as after a restore.
             - `scrub_overdue`: The archive has not been reread for twice `--backup-keep`.
             """)
 

@@ -173,11 +173,16 @@ struct ClusterRoutes: Sendable {
                 FieldError(field: "node_ids", .invalidFormat("must be the ids of nodes, separated by commas"))
             ])
         }
-        let stopped: [ShardID] = await self.actions.chat.clusterStatus().shards(
-            stoppedWithout: Set(named.compactMap { $0 }))
+        let (status, nodes) = (await self.actions.chat.clusterStatus(), Set(named.compactMap { $0 }))
+        let stopped = status.shards(stoppedWithout: nodes)
+        let lacking = status.shards(lackingFilesWithout: nodes).filter { !stopped.contains($0) }
         return .json { json in
             json.beginObject()
-            json.field("can_stop", stopped.isEmpty)
+            json.field("can_stop", stopped.isEmpty && lacking.isEmpty)
+            if !lacking.isEmpty {
+                json.key("file_shard_ids")
+                json.value(lacking.map { Int($0.rawValue) }.json)
+            }
             json.key("shard_ids")
             json.beginArray()
             for shard in stopped { json.value(UInt64(shard.rawValue)) }

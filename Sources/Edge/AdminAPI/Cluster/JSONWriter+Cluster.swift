@@ -67,6 +67,9 @@ extension JSONWriter {
         if let usage = node.usage { self.disk(usage) } else { self.null() }
         self.key("clock_offset_ms")
         if let offset = node.clockOffset { self.value(offset) } else { self.null() }
+        if let missing = node.health?.missingChunks.values.reduce(0, +), missing > 0 {
+            self.field("missing_chunks", missing)
+        }
         self.key("cluster_keys")
         self.beginArray()
         for fingerprint in node.keys?.clusterKeys ?? [] { self.value(fingerprint) }

@@ -27,13 +27,17 @@ extension RouteDoc {
         details: .init(subject: "node"))
 
     static let canStopNodes = RouteDoc(
-        "canStopNodes", .cluster, "Check whether every shard keeps a caught-up majority without some nodes.",
+        "canStopNodes", .cluster,
+        "Check whether every shard keeps a caught-up majority and its files without some nodes.",
         [.required("node_ids", .text, "The ids of the nodes, separated by commas.")],
         answers: [
             .ok(
                 .object([
                     .init("can_stop", .bool),
                     .init("shard_ids", .described(.array(.count), "The shards that would stop.")),
+                    .sometimes(
+                        "file_shard_ids",
+                        .described(.array(.count), "The shards whose files the other nodes are still copying.")),
                 ]))
         ])
 

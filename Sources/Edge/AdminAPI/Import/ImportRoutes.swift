@@ -158,6 +158,8 @@ struct ImportRoutes: Sendable {
         if publishes, body["type"] != .string("public") {
             fields.refuse("publish", .requiresField("needs the type public"))
         }
+        let backup =
+            fields.has("restored_from") ? fields.nested("restored_from", body["restored_from"], Self.backup) : nil
         if let problem = fields.problem { throw problem }
         let request = try ImportChannel(body, by: try call.actor)
         if publishes { try await importer.publish(request.channel, evenIfUsed: evenIfUsed, isDryRun: isDryRun) }
@@ -165,6 +167,7 @@ struct ImportRoutes: Sendable {
         if !isDryRun {
             try await self.requireAccounts(request.people, in: "user_ids", importer)
             try await self.requireAccounts([request.creator], in: "created_by", importer)
+            if let backup { try await importer.auditRestore(of: backup.channel, at: backup.point, as: request.channel) }
         }
         let (status, progress): (String, ImportProgress?) =
             switch try await importer.importChannel(request, isDryRun: isDryRun) {
@@ -190,6 +193,13 @@ struct ImportRoutes: Sendable {
             }
         }
         return .json(.ok, body)
+    }
+
+    private static func backup(_ fields: inout FieldReader) -> (channel: ChannelID, point: Timestamp)? {
+        guard let channel: ChannelID = fields.importedID("channel_id"), let point = fields.milliseconds("point") else {
+            return nil
+        }
+        return (channel, point)
     }
 
     private func importMessages(_ importer: ImportActions, _ body: JSONObject, _ call: RestCall) async throws

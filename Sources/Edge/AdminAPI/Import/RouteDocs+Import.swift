@@ -77,6 +77,11 @@ extension RouteDoc {
         .init("type", .namedChannelType), .init("key", Self.importKey), .init("name", TextRule.channelName.schema),
         .optional("publish", .described(.bool, "Make the channel public if an earlier import left it private.")),
         .optional("even_if_used", .described(.bool, "With `publish`: also if people have used it since.")),
+        .optional(
+            "restored_from",
+            .described(
+                .object([.init("channel_id", .id(ChannelID.self)), .init("point", Self.importTime)]),
+                "The channel and the restore point of which this is a copy, for the audit log.")),
     ]
     private static let directChannelToImport: [Schema.Field] = [
         .init("type", .choice(["direct", "group"])),

@@ -46,7 +46,11 @@ struct NotificationRoutes: Sendable {
                 kind = nil
             }
             if kind?.isAboutHold == true, self.actions.chat.directory.registry.activeVersion < .sixth { kind = nil }
-            if kind == .serverFault, self.actions.chat.directory.registry.activeVersion < .seventh { kind = nil }
+            if kind == .serverFault || kind == .retentionShortened,
+                self.actions.chat.directory.registry.activeVersion < .seventh
+            {
+                kind = nil
+            }
             if kind == nil {
                 throw Problem([FieldError(field: "type", .notAllowedValue("is not a notification type"))])
             }

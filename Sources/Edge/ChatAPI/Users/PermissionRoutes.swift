@@ -33,6 +33,7 @@ extension RouteDoc {
                     .init("can_create_public", .bool), .init("can_create_private", .bool), .init("can_invite", .bool),
                     .init("needs_approval", .described(.bool, "Your new integrations wait for an administrator.")),
                     .init("can_connect_apps", .described(.bool, "You may let OAuth clients act as you.")),
+                    .init("retention_days", .nullable(.described(.retentionDays, "For channels without their own."))),
                     .init("retention_days_min", .nullable(.retentionDays)),
                     .init("retention_days_max", .nullable(.retentionDays)),
                     .init("delete_window_seconds", .nullable(.editWindowSeconds)),

@@ -166,6 +166,7 @@ struct FileRoutes: Sendable {
                 writer.beginObject()
                 writer.field("url", address.url)
                 writer.field("expires_at", address.expiresAt)
+                if file.isTooLargeToScan { writer.field("too_large_to_scan", true) }
                 writer.endObject()
             }
         }

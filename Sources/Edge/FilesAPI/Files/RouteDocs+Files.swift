@@ -84,7 +84,9 @@ extension RouteDoc {
         answers: [.noContent],
         details: .init(subject: "file"))
 
-    private static let address = Schema.object([.init("url", .uri), .init("expires_at", .time)])
+    private static let address = Schema.object([
+        .init("url", .uri), .init("expires_at", .time), .sometimes("too_large_to_scan", .bool),
+    ])
     private static let found = Answer(status: 302, summary: "A redirect to the content.", schema: nil, contentType: "")
     private static let addressed: [Parameter] = [
         Self.file,

@@ -81,6 +81,8 @@ extension Component {
                 members, so a larger change has several.
                 - `scim.token_create`, `scim.token_revoke`, `scim.user_create`, `scim.user_adopt`, \
                 `scim.user_email`, `scim.user_delete`: SCIM.
+                - `user.secure`: An administrator locked a thief out of the account.
+                - `channel.restore`: The channel was copied from the restore point `point` into `channel_id`.
                 - `import.users`: Up to 100 imported accounts, in lists such as `member_ids`. After 32 ids, \
                 a list continues in `member_ids_2`.
                 - `import.role`, `import.map`, `import.members`: An import created a moderator or \

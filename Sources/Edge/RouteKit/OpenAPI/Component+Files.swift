@@ -30,6 +30,9 @@ extension Component {
                 - `unscanned`: The scanner could not check it. Upload it again, or ask an administrator to \
                 rescan it.
                 """)),
+        .sometimes(
+            "too_large_to_scan",
+            .described(.bool, "True if the file is `clean` only because it exceeds a limit of the virus scanner.")),
         .init("width", .described(.nullable(.count), "Of an image or a video, in pixels, after rotation.")),
         .init("height", .nullable(.count)),
         .init("has_thumbnail", .bool),

@@ -101,6 +101,7 @@ extension Component {
             .described(
                 .nullable(.integer(-(1 << 61)...(1 << 61))),
                 "How far its clock is ahead of the other nodes'. Null if unknown.")),
+        .sometimes("missing_chunks", .described(.count, "Its disk lacks at least so many chunks of files.")),
         .init(
             "cluster_keys",
             .described(.array(.text), "The fingerprints of its cluster keys. It presents the first. Empty if unknown.")),

@@ -88,6 +88,8 @@ extension Component {
                 - `hold_released`, `hold_ending`: For administrators and the hold's creator: a legal hold \
                 was released, or ends in a day.
                 - `server_fault`: For administrators: a warning of `GET /v1/cluster` has lasted.
+                - `retention_shortened`: For administrators: `actor_id` has shortened the retention of a channel \
+                or of the workspace.
                 """)),
         .init("channel_id", .nullable(.id(ChannelID.self))),
         .init("message_id", .nullable(.messageID)),

@@ -1,15 +1,19 @@
 import ArgumentParser
-import BackupArchive
 import ClusterModel
 import JSON
 import RoostNode
 
 /// How the subcommands of `roost backup` reach an archive.
 struct ArchiveOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("The archive, as given to --backup-to.", valueName: "dir|s3://bucket[/prefix]"))
-    var from: String
-    @Option(help: ArgumentHelp("The archive's key file, mode 0600.", valueName: "file"))
-    var keyFile: String
+    @Option(
+        help: ArgumentHelp(
+            "The archive (default: the node's --backup-to, with its S3 credentials).",
+            valueName: "dir|s3://bucket[/prefix]"))
+    var from: String?
+    @Option(
+        help: ArgumentHelp(
+            "The archive's key file, mode 0600 (default: the node's --backup-key-file).", valueName: "file"))
+    var keyFile: String?
     @Option(
         help: ArgumentHelp(
             "The URL of the S3 service (default: the Amazon S3 endpoint of the region).", valueName: "url"))
@@ -22,32 +26,26 @@ struct ArchiveOptions: ParsableArguments {
             valueName: "on|off"))
     var s3PathStyle: String?
     @OptionGroup var ownService: ArchiveServiceOptions
-    @Option(
-        help: ArgumentHelp(
-            "Certificate authorities, in PEM format, to trust in addition to the system's.", valueName: "file"))
-    var caFile: String?
     @OptionGroup var proxy: ProxyOptions
     @Option(
         help: ArgumentHelp(
-            "A node's configuration file, for its S3 settings, credentials, proxy and ca-file.", valueName: "file"))
+            "A node's configuration file, for its archive, key, S3 settings, credentials, proxy and ca-file.",
+            valueName: "file"))
     var config: String?
 
     var service: BucketSettings.Service {
         BucketSettings.Service(endpoint: self.s3Endpoint, region: self.s3Region, pathStyle: self.s3PathStyle)
     }
 
-    func source() throws -> SettingsSource { try SettingsSource(config: self.config) }
+    func resolve(caFile: String?) throws -> ArchiveSource { try ArchiveSource(self, caFile: caFile) }
+}
 
-    /// Call it before the first connection, because it sets the certificate authorities and the proxy.
-    ///
-    /// Throws `UsageError`, or `ArchiveError` for the key file.
-    func open() throws -> (archive: Archive, location: ArchiveLocation) {
-        let source = try self.source()
-        let location = try ArchiveLocation(self.from, option: "from", source, self.service, self.ownService)
-        try OutgoingTLS.trust(source[.caFile, self.caFile])
-        try self.proxy.apply(source)
-        return (Archive(store: location.store, key: try BackupKey.load(self.keyFile)), location)
-    }
+/// It is apart from `ArchiveOptions`, because `CtlOptions` has the same option.
+struct TrustOption: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "Certificate authorities, in PEM format, to trust in addition to the system's.", valueName: "file"))
+    var caFile: String?
 }
 
 /// Which restore point a subcommand of `roost backup` uses.
@@ -57,7 +55,9 @@ struct PointOptions: ParsableArguments {
             "Use the last point at or before this RFC 3339 time, where Z means UTC (default: the last point).",
             valueName: "time"))
     var at: String?
-    @Option(help: ArgumentHelp("The cluster's id or its start, if the archive holds several.", valueName: "id"))
+    @Option(
+        help: ArgumentHelp(
+            "The cluster's id or its start, if the archive holds several (default: the running one).", valueName: "id"))
     var cluster: String?
 
     func time() throws(UsageError) -> Timestamp? {

@@ -1,9 +1,12 @@
 import ArgumentParser
 
-/// `roost backup`: works on an archive alone, without a running node.
+/// `roost backup`: reads an archive. Only `restore-channel` needs a running node.
 struct BackupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup", abstract: "List, verify or restore backups.",
-        discussion: "These commands need only the archive and its key. 'roost serve --backup-to' writes the archive.",
-        subcommands: [BackupListCommand.self, BackupVerifyCommand.self, BackupRestoreCommand.self])
+        discussion:
+            "On a node's machine, these commands use the node's archive and key. With the Debian package, that needs sudo.",
+        subcommands: [
+            BackupListCommand.self, BackupVerifyCommand.self, BackupRestoreCommand.self, RestoreChannelCommand.self,
+        ])
 }

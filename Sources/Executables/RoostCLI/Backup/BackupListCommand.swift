@@ -10,12 +10,15 @@ struct BackupListCommand: AsyncParsableCommand {
         discussion: "A range is a series of restore points without a gap. Use 'roost backup verify' to check a point.")
 
     @OptionGroup var archive: ArchiveOptions
+    @OptionGroup var trust: TrustOption
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
         do {
-            let archive = try self.archive.open().archive
+            let source = try self.archive.resolve(caFile: self.trust.caFile)
+            try source.becomeNodeUser()
+            let archive = try source.open().archive
             let listing = try await ArchiveListing(self.readableClusters(in: archive))
             if listing.clusters.isEmpty { Roost.complain(try await ArchiveListing.explainEmpty(archive)) }
             let newest = listing.clusters.last?.ranges.last?.to

@@ -18,6 +18,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
             """)
 
     @OptionGroup var archive: ArchiveOptions
+    @OptionGroup var trust: TrustOption
     @Option(
         help: ArgumentHelp(
             "The new data directory. It must be empty, not exist, or hold an unfinished restore.", valueName: "dir"))
@@ -40,7 +41,9 @@ struct BackupRestoreCommand: AsyncParsableCommand {
 
     func run() async throws {
         guard !self.data.isEmpty else { throw UsageError("--data: the value is empty") }
-        // First of all, so that any refusal leaves the marker.
+        let source = Result { try self.archive.resolve(caFile: self.trust.caFile) }
+        if case .success(let found) = source { try found.becomeNodeUser() }
+        // Before any refusal, so that it leaves the marker.
         let folder: RestoreFolder
         do {
             folder = try RestoreFolder(claiming: self.data)
@@ -50,8 +53,8 @@ struct BackupRestoreCommand: AsyncParsableCommand {
             throw ExitCode(1)
         }
         do {
-            let bucket = try self.bucket()
-            try await PointTask(archive: self.archive, point: self.point, outage: self.outage, activity: "Restoring")
+            let bucket = try self.bucket(source.get().settings)
+            try await PointTask(archive: source.get(), point: self.point, outage: self.outage, activity: "Restoring")
                 .run { try await self.restore($0, into: folder, bucket) }
         } catch let error as UsageError {
             Roost.complain(error.description)
@@ -63,9 +66,8 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         }
     }
 
-    private func bucket() throws -> BucketClient? {
+    private func bucket(_ source: SettingsSource) throws -> BucketClient? {
         guard let filesStore, filesStore != "disk" else { return nil }
-        let source = try self.archive.source()
         guard let address = try BucketSettings.address(filesStore, source, self.archive.service) else {
             throw UsageError("--files-store: '\(filesStore)' is not disk or s3://BUCKET[/PREFIX]")
         }
@@ -87,7 +89,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         let fileBytes =
             bucket == nil ? try await found.location.chunkBytes(of: found.cluster, at: found.point, retry: retry) : 0
         let space = try RestoreSpace(for: found.point, fileBytes: fileBytes, in: folder)
-        try self.announce(space, bucket: bucket?.address)
+        self.announce(space, bucket: bucket?.address, found.settings)
         let report: RestoreReport
         do {
             let target = bucket.map { BucketTarget($0, cluster: restore.cluster, retry: retry) }
@@ -109,7 +111,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
             output: self.json ? summary.json : summary.text(dataDirectory: self.data, bucket: bucket?.address))
     }
 
-    private func announce(_ space: RestoreSpace, bucket: BucketAddress?) throws {
+    private func announce(_ space: RestoreSpace, bucket: BucketAddress?, _ settings: SettingsSource) {
         let total = space.messageBytes + space.fileBytes
         let parts =
             bucket.map { "; the files go to \($0)" }
@@ -120,7 +122,7 @@ struct BackupRestoreCommand: AsyncParsableCommand {
         if total > space.availableBytes {
             ProgressLine.warn("that may not fit; the shards are measured before any file is copied")
         }
-        if self.filesStore == nil, let store = try self.archive.source()[.filesStore, nil], store.hasPrefix("s3://") {
+        if self.filesStore == nil, let store = settings[.filesStore, nil], store.hasPrefix("s3://") {
             ProgressLine.note("To put the files straight into the node's bucket, add --files-store \(store).")
         }
     }

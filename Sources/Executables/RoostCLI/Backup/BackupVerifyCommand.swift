@@ -18,6 +18,7 @@ struct BackupVerifyCommand: AsyncParsableCommand {
             """)
 
     @OptionGroup var archive: ArchiveOptions
+    @OptionGroup var trust: TrustOption
     @OptionGroup var point: PointOptions
     @Option(
         help: ArgumentHelp(
@@ -33,8 +34,12 @@ struct BackupVerifyCommand: AsyncParsableCommand {
         guard maxAge == nil || self.point.at == nil else {
             throw UsageError("--max-age applies to the last point; omit --at")
         }
-        try await PointTask(archive: self.archive, point: self.point, outage: self.outage, activity: "Verifying")
-            .run { try await self.verify($0, maxAge: maxAge) }
+        let source = try self.archive.resolve(caFile: self.trust.caFile)
+        try source.becomeNodeUser()
+        try await PointTask(
+            archive: source, point: self.point, outage: self.outage, activity: "Verifying", takesSuccessor: true
+        )
+        .run { try await self.verify($0, maxAge: maxAge) }
     }
 
     private func verify(_ found: PointTask.Found, maxAge: TimeSpan?) async throws -> PointTask.Outcome {
@@ -59,8 +64,8 @@ struct BackupVerifyCommand: AsyncParsableCommand {
             problems.append("the last point is in the future, so --max-age \(maxAge) cannot be checked")
         } else if let maxAge, age.seconds > maxAge.seconds {
             problems.append(
-                "the last point is \(age) old, which exceeds --max-age \(maxAge); unless the cluster was idle, the backup "
-                    + "has stopped. See 'roost ctl backup status'")
+                "the last point is \(age) old, which exceeds --max-age \(maxAge). Even an idle cluster writes one "
+                    + "a day; see 'roost ctl backup status'")
         }
         let output = self.json ? Self.json(found, age, losses) : Self.text(found, age, losses)
         return PointTask.Outcome(output: output, problems: problems)

@@ -8,18 +8,21 @@ import RoostNode
 import Routing
 import UnixSignals
 
-/// What `roost backup verify` and `restore` share: finding the point, showing progress, and explaining a failure.
+/// What the subcommands that read a point share: finding the point, showing progress, and explaining a failure.
 struct PointTask: Sendable {
-    let archive: ArchiveOptions
+    let archive: ArchiveSource
     let point: PointOptions
     let outage: RetryOptions
     /// Starts each line of progress.
     let activity: String
+    /// Without a node on this machine, it takes the cluster that began after all others in the archive had ended.
+    var takesSuccessor: Bool = false
 
     struct Found: Sendable {
         let point: RestorePoint
         let cluster: ClusterArchive
         let location: ArchiveLocation
+        let settings: SettingsSource
         let progress: RestoreProgress
         /// About the point's time. It has been printed.
         let warning: String?
@@ -68,7 +71,7 @@ struct PointTask: Sendable {
             if case .bucket(let address, let credentials) = location {
                 try await self.outage.waitFor(BucketClient(address, credentials))
             }
-            let cluster = try await Self.cluster(startingWith: prefix, in: archive)
+            let cluster = try await self.cluster(startingWith: prefix, in: archive)
             source = (archive, cluster)
             let point = try await cluster.point(at: time)
             let warning = try await PointAge.warning(for: point.time, at: time, in: cluster, now: .wallClock)
@@ -78,7 +81,9 @@ struct PointTask: Sendable {
                     "the writer's clock was wrong at this point (it showed \(CalendarTime(clock).text)); the point is from "
                         + "\(CalendarTime(point.time).text) or earlier")
             }
-            let found = Found(point: point, cluster: cluster, location: location, progress: progress, warning: warning)
+            let found = Found(
+                point: point, cluster: cluster, location: location, settings: self.archive.settings, progress: progress,
+                warning: warning)
             let title = "\(self.activity) \(CalendarTime(point.time).text)"
             outcome = try await ProgressLine.showing(progress, as: title) { try await work(found) }
         } catch let error as UsageError {
@@ -96,16 +101,21 @@ struct PointTask: Sendable {
             }
             throw ExitCode(1)
         }
-        print(outcome.output)
+        if !outcome.output.isEmpty { print(outcome.output) }
         for problem in outcome.problems { Roost.complain(problem) }
         if !outcome.problems.isEmpty { throw ExitCode(1) }
     }
 
-    /// - Parameter prefix: nil for the only cluster.
-    private static func cluster(startingWith prefix: String?, in archive: Archive) async throws -> ClusterArchive {
+    /// - Parameter prefix: nil for the only or the running cluster.
+    private func cluster(startingWith prefix: String?, in archive: Archive) async throws -> ClusterArchive {
         let all = try await archive.clusters()
         let matches = all.filter { $0.id.description.hasPrefix(prefix ?? "") }
         if matches.count == 1 { return matches[0] }
+        if prefix == nil, let id = try await self.runningCluster(among: all),
+            let running = all.first(where: { $0.id == id })
+        {
+            return running
+        }
         // A cluster whose marker is lost can still be restored by its full id.
         if let id = prefix.flatMap({ ClusterID($0) }) {
             do { return try await archive.cluster(id) } catch ArchiveError.unknownCluster where !all.isEmpty {}
@@ -116,6 +126,14 @@ struct PointTask: Sendable {
             ? "the archive holds no restore point of cluster \(prefix ?? ""); it has these"
             : "the archive holds several clusters; choose one with --cluster"
         throw NodeFailure("\(problem):\n\(try await ArchiveListing(all).table)")
+    }
+
+    private func runningCluster(among all: [ClusterArchive]) async throws -> ClusterID? {
+        if let id = self.archive.nodeCluster { return id }
+        guard self.takesSuccessor else { return nil }
+        let listed = try await ArchiveListing(all).clusters
+        guard let newest = listed.last, let start = newest.ranges.first?.from else { return nil }
+        return listed.dropLast().flatMap(\.ranges).allSatisfy { $0.to < start } ? newest.id : nil
     }
 
     private static func suggestPoint(

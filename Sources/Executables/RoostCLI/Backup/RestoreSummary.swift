@@ -66,7 +66,6 @@ struct RestoreSummary {
             "Resume outgoing webhooks and Slack apps with a request URL. They are paused.",
             "Issue again the invites, script tokens, SCIM token and app secrets that were created or replaced after the point.",
             "Tell users to sign in and connect their apps again, and that a link to a lost message may lead to another one.",
-            "Add --cluster \(self.report.cluster) to your daily 'roost backup verify'. The archive keeps the old cluster too.",
         ]
         return Self.section(
             "Before you let users back in", steps.enumerated().map { "\($0.offset + 1). \($0.element)" })

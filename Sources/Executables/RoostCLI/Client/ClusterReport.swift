@@ -16,10 +16,12 @@ struct ClusterReport: Codable, Sendable {
         let clockOffset: Int64?
         /// Absent from an older release.
         let clusterKeys: [String]?
+        let missingChunks: UInt64?
         enum CodingKeys: String, CodingKey {
             case id, name, address, state, gossip, boot, versions, disk, zone
             case clockOffset = "clock_offset_ms"
             case clusterKeys = "cluster_keys"
+            case missingChunks = "missing_chunks"
         }
 
         var clock: String {

@@ -52,6 +52,9 @@ struct StatusPrinter {
             without leader \(summary.withoutLeader)  misplaced \(summary.misplaced)  \
             led elsewhere \(summary.ledElsewhere)  largest lag \(summary.lagMax)
             """)
+        for node in report.nodes {
+            if let count = node.missingChunks { Swift.print("missing file chunks on \(node.name): at least \(count)") }
+        }
         for line in report.clusterKeyLines { Swift.print(line) }
         if let scrub = report.scrubSummary { Swift.print(scrub) }
         if let backup = self.backup { Swift.print(backup.summary) }

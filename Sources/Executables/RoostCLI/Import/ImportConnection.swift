@@ -1,6 +1,7 @@
 import AsyncHTTPClient
 import Foundation
 import Import
+import JSON
 import NIOCore
 import NIOHTTP1
 import RoostNode
@@ -31,7 +32,14 @@ actor ImportConnection: ImportServer {
         try await self.request(path, body: body, repeatingFor: Self.outageMax)
     }
 
-    func request(_ path: String, body: [UInt8]?, repeatingFor limit: Duration) async throws -> Data {
+    func change(_ method: String, _ path: String, _ body: JSONObject) async throws {
+        _ = try await self.request(
+            path, body: body.bytes, method: HTTPMethod(rawValue: method), repeatingFor: Self.outageMax)
+    }
+
+    func request(_ path: String, body: [UInt8]?, method: HTTPMethod = .POST, repeatingFor limit: Duration) async throws
+        -> Data
+    {
         let start = ContinuousClock.now
         var pause = Duration.milliseconds(100)
         var (isExpired, isRenewed) = (false, false)
@@ -44,7 +52,7 @@ actor ImportConnection: ImportServer {
                 }
                 token = self.session.token
                 let answer = try await self.api.request(
-                    body == nil ? .GET : .POST, path, token: token, body: body.map { Data($0) }, isRepeatable: true)
+                    body == nil ? .GET : method, path, token: token, body: body.map { Data($0) }, isRepeatable: true)
                 (self.hasSucceeded, self.isWaiting) = (true, false)
                 return answer.body
             } catch ClientFailure.refused(401, _, _) where !isExpired && !isRenewed {

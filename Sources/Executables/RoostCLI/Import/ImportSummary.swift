@@ -39,6 +39,7 @@ struct ImportSummary {
         "slack_id_not_kept": "ids of Slack that this cluster cannot keep yet",
         "email_taken": "email addresses that another account has",
         "channel_renamed": "channels with a new name",
+        "unused_channel_renamed": "channels of Roost without messages, renamed to free their name",
         "channel_made_private": "channels made private",
         "channel_made_public": "channels of an earlier import made public",
         "channel_not_made_public": "channels of an earlier import that stay private",

@@ -44,10 +44,12 @@ struct HealthReporter: Sendable {
         let own = [self.space, self.overloading, self.crashing].compactMap(\.self)
         // These causes are shared, and move between nodes with the work. So they are one fault wherever they show.
         let shared = [self.certificate, self.chunks, await self.scanner(), self.mail, self.ldap, self.upgrade]
-        return NodeHealth(
+        var health = NodeHealth(
             warnings: own.map { ClusterWarning($0.kind, $0.summary, on: self.router.nodeID) }
                 + shared.compactMap(\.self).map { ClusterWarning($0.kind, $0.summary) },
             settings: self.context.settings.shared)
+        health.missingChunks = self.files.keeper.missingChunks
+        return health
     }
 
     /// These reads could wait for a stopped shard, which is a fault already.

@@ -124,6 +124,7 @@ package final class Node: Sendable {
     private func startBackgroundTasks(of member: ClusterNode, setupCode: SetupCodeFile) -> [Task<Void, Never>] {
         let ldapProviders = self.settings.providers.filter { $0.type == .ldap }.map(\.name)
         let service = self.features.service
+        let minute = Duration.milliseconds(self.context.noticeRule.minuteMilliseconds)
         let recovery = RecoveryAgent(member: member, transport: self.network.transport, gateway: self.listeners.gateway)
         return [
             Task { await member.obeyOrders(dataDirectory: self.dataDirectory, recovery, ldapProviders: ldapProviders) },
@@ -131,6 +132,10 @@ package final class Node: Sendable {
             Task { await member.keep(self.reserve) },
             Task { await service.answerStatusRequests(dataDirectory: self.dataDirectory, logger: self.logger) },
             Task { await FaultWatch(context: self.context, service: service, router: member.router).run() },
+            Task { await member.sweepReports(every: minute, self.features.actions, logger: self.logger) },
+            Task {
+                await self.settings.workspaceMarker.map(KnownPeers.init)?.follow(member.router, logger: self.logger)
+            },
         ]
     }
 

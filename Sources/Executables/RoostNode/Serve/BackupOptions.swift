@@ -22,12 +22,15 @@ struct BackupOptions: ParsableArguments {
     @Option(help: ArgumentHelp("How long to keep restore points (default: 7d).", valueName: "duration"))
     var backupKeep: String?
     @Option(
-        help: ArgumentHelp("Also keep the last restore point of so many days, in UTC (default: 0).", valueName: "count")
+        help: ArgumentHelp(
+            "Also keep the last restore point of so many days, in UTC (default: the last value that was set, or 0).",
+            valueName: "count")
     )
     var backupKeepDaily: String?
     @Option(
         help: ArgumentHelp(
-            "Also keep the last restore point of so many months, in UTC (default: 0).", valueName: "count"))
+            "Also keep the last restore point of so many months, in UTC (default: the last value that was set, or 0).",
+            valueName: "count"))
     var backupKeepMonthly: String?
     @OptionGroup var service: ArchiveServiceOptions
 }
@@ -37,7 +40,7 @@ package struct BackupConfiguration: Sendable {
     private var target: (location: ArchiveLocation, keyFile: String, key: BackupKey)?
     private var every = TimeSpan(seconds: 10)
     private var keep = TimeSpan(seconds: 7 * 86_400)
-    private var retention = LongRetention()
+    private var retention = LongRetention.Request()
     /// The archive's bucket at the service for files. Its settings are the defaults, and decide about the credentials.
     private var sharedService: BucketAddress?
     private var dataDirectory = ""
@@ -52,7 +55,7 @@ package struct BackupConfiguration: Sendable {
         if let text = source[.backupKeep, options.backup.backupKeep] {
             self.keep = try TimeSpan(text, option: "backup-keep")
         }
-        self.retention = LongRetention(
+        self.retention = LongRetention.Request(
             days: try Self.count(source, .backupKeepDaily, options.backup.backupKeepDaily, max: 3_660),
             months: try Self.count(source, .backupKeepMonthly, options.backup.backupKeepMonthly, max: 1_200))
         let keyFile = source[.backupKeyFile, options.backup.backupKeyFile]
@@ -88,8 +91,9 @@ package struct BackupConfiguration: Sendable {
         throw UsageError("--backup-key-file must not be the cluster key; create another with 'roost key new'")
     }
 
-    private static func count(_ source: SettingsSource, _ name: SettingName, _ given: String?, max: Int) throws -> Int {
-        guard let text = source[name, given] else { return 0 }
+    private static func count(_ source: SettingsSource, _ name: SettingName, _ given: String?, max: Int) throws -> Int?
+    {
+        guard let text = source[name, given] else { return nil }
         guard let count = Int(text), 0...max ~= count else {
             throw UsageError("--\(name.rawValue): '\(text)' is not a number from 0 to \(max)")
         }
@@ -129,7 +133,8 @@ package struct BackupConfiguration: Sendable {
         let rows = [
             ("backup-to", self.target?.location.description ?? ""), ("backup-key-file", self.target?.keyFile ?? ""),
             ("backup-every", self.every.description), ("backup-keep", self.keep.description),
-            ("backup-keep-daily", "\(self.retention.days)"), ("backup-keep-monthly", "\(self.retention.months)"),
+            ("backup-keep-daily", self.retention.days?.description ?? ""),
+            ("backup-keep-monthly", self.retention.months?.description ?? ""),
         ]
         guard case .bucket(let address, _)? = self.target?.location, let sharedService else { return rows }
         return rows + (hasBucket ? [] : BucketSettings.serviceRows(of: sharedService))

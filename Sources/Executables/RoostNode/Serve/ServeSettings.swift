@@ -100,7 +100,7 @@ package struct ServeSettings: Sendable {
             }
             settings.zone = zone
         }
-        if let text = source[.seeds, ListOption.join(options.cluster.seeds)] {
+        if let text = source[.seeds, ListOption.join(options.cluster.seeds)] ?? KnownPeers.seeds(of: settings) {
             settings.seeds = try text.split(separator: ",", omittingEmptySubsequences: false).map {
                 try address($0.trimmingCharacters(in: .whitespaces), "seeds", anyPort: false)
             }

@@ -41,7 +41,7 @@ package enum ServiceEnvironment {
     }
 
     /// The variables that `adopt` would leave, for a client command. It keeps its own user and environment.
-    static func variables() throws(UsageError) -> [String: String] {
+    package static func variables() throws(UsageError) -> [String: String] {
         let own: [String: String] = ProcessInfo.processInfo.environment
         guard Self.meansPackagedService(isNamed: false) else { return own }
         guard access(Self.packagedFile, R_OK) == 0 else {
@@ -148,7 +148,7 @@ package enum ServiceEnvironment {
     }
 
     /// Root can read everything, and would miss a key that the node's user cannot read.
-    private static func becomeOwner(of dataDirectory: String) throws(UsageError) {
+    package static func becomeOwner(of dataDirectory: String) throws(UsageError) {
         // `DataCheck` reports a directory that cannot be examined.
         guard geteuid() == 0, let status = try? FilePath(dataDirectory).stat(), status.userID.rawValue != 0 else {
             return

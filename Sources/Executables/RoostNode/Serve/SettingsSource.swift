@@ -1,7 +1,7 @@
 import Foundation
 
 /// Environment and file behind the command line.
-package struct SettingsSource {
+package struct SettingsSource: Sendable {
     private let environment: [String: String]
     private let file: SettingsFile?
     private let path: String?

@@ -25,7 +25,7 @@ package enum OutgoingTLS {
 
     package static func add(_ certificates: [NIOSSLCertificate]) { Self.added.withLock { $0 += certificates } }
 
-    static func read(_ path: String) throws(UsageError) -> [NIOSSLCertificate] {
+    package static func read(_ path: String) throws(UsageError) -> [NIOSSLCertificate] {
         guard let certificates = try? NIOSSLCertificate.fromPEMFile(path), !certificates.isEmpty else {
             throw UsageError("--ca-file: \(path) is not a readable file with certificates in PEM format")
         }

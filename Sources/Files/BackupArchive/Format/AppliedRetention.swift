@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// The retention that an archive follows. A lower one applies only after a delay, because a node that lacks the options
-/// may become the writer at any time, and would delete years of points.
+/// The retention that an archive follows. A lower one applies only after a delay, because a mistyped option would delete
+/// years of points.
 struct AppliedRetention: Hashable, Sendable {
     private(set) var value = LongRetention()
     /// For how long writers have asked for less; nil if the last one has not.
@@ -11,7 +11,8 @@ struct AppliedRetention: Hashable, Sendable {
         self.loweredMilliseconds = self.loweredMilliseconds.map { $0 + elapsed.wholeMilliseconds }
     }
 
-    mutating func follow(_ wanted: LongRetention, after delay: Duration) {
+    mutating func follow(_ request: LongRetention.Request, after delay: Duration) {
+        let wanted = LongRetention(days: request.days ?? self.value.days, months: request.months ?? self.value.months)
         let longest = LongRetention(
             days: max(self.value.days, wanted.days), months: max(self.value.months, wanted.months))
         let waited = self.loweredMilliseconds ?? 0

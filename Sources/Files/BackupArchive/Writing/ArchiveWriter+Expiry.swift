@@ -33,7 +33,7 @@ extension ArchiveWriter {
     /// It may run while shards are written. Cancel it when the node loses the lease. The next call continues.
     @discardableResult
     package func expire(
-        at now: ContinuousClock.Instant = .now, retention: LongRetention = LongRetention(), live: LiveChunks
+        at now: ContinuousClock.Instant = .now, retention: LongRetention.Request = .init(), live: LiveChunks
     ) async throws -> ExpiryReport {
         self.advanceAges(to: now)
         self.notes.retention.follow(retention, after: self.notes.thinnedBefore == nil ? .zero : self.loweringDelay)
@@ -41,7 +41,7 @@ extension ArchiveWriter {
         guard await self.repairs().isEmpty else { return ExpiryReport() }
         let horizon = self.notes.ages.horizon(keep: self.keep)
         let report = try await self.expire(before: horizon, retention: self.notes.retention.value, live: live)
-        // The age of the only point does not matter, so an idle cluster comes to write nothing.
+        // The age of the only point does not matter.
         if self.points.count > 1 { try await self.saveNotes() }
         return report
     }

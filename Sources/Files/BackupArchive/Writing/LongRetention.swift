@@ -5,6 +5,17 @@ import JSON
 ///
 /// It never reads the wall clock, and a point that may be the last of its day stays.
 package struct LongRetention: Hashable, Sendable {
+    /// A writer's options. Where one is not set, the archive keeps what an earlier writer asked for.
+    package struct Request: Sendable {
+        package let days: Int?
+        package let months: Int?
+
+        package init(days: Int? = nil, months: Int? = nil) {
+            self.days = days
+            self.months = months
+        }
+    }
+
     package var days: Int
     package var months: Int
 

@@ -15,7 +15,8 @@ struct ChannelNaming {
         self.keys = keys
     }
 
-    mutating func name(_ plans: inout [ChannelPlan]) async throws {
+    /// - Parameter assumedFree: a name that is taken only because this is a dry run.
+    mutating func name(_ plans: inout [ChannelPlan], assumedFree: String?) async throws {
         try await self.replaceUnusableDirectChannels(&plans)
         let named = plans.indices.filter { !plans[$0].type.isDirectOrGroup }
         // Each channel gets the chance of its own name before a replacement is chosen for any other.
@@ -30,7 +31,10 @@ struct ChannelNaming {
             }
             var refused: [Int] = []
             for (index, state) in zip(pending, try await self.states(of: pending.map { plans[$0] })) {
-                guard state.status != "name_taken", let id = state.id.flatMap({ ChannelID($0) }) else {
+                plans[index].assumesFreeName = state.status == "name_taken" && plans[index].name == assumedFree
+                guard state.status != "name_taken" || plans[index].assumesFreeName,
+                    let id = state.id.flatMap({ ChannelID($0) })
+                else {
                     refused.append(index)
                     continue
                 }

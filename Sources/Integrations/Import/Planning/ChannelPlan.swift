@@ -29,6 +29,7 @@ struct ChannelPlan: Sendable {
     /// In Roost. Set by `ChannelNaming`.
     var id: ChannelID?
     var name = ""
+    var assumesFreeName: Bool = false
 
     /// For the report.
     var label: String { self.type.isDirectOrGroup ? "direct channel \(self.keys[0])" : "#\(self.name)" }
@@ -161,7 +162,7 @@ struct ChannelPlan: Sendable {
 /// How far a channel is imported, as the cluster reports it.
 struct ChannelState: Decodable, Sendable {
     let id: String?
-    let status: String
+    var status: String
     let name: String?
     let type: String?
     let used: Bool?

@@ -5,7 +5,7 @@ import SlackFormat
 
 /// Imports one channel. Every step can be repeated: the channel's shard knows how far it has come.
 struct ChannelImport: Sendable {
-    private struct Stored: Decodable {
+    struct Stored: Decodable {
         struct Rejection: Decodable {
             let index: Int
             let detail: String
@@ -76,7 +76,8 @@ struct ChannelImport: Sendable {
         let request = self.plan.request(
             keys: self.run.keys, isDryRun: self.run.isDryRun, topic: topic.text,
             creator: self.run.names.userID(of: channel.creator))
-        let state: ChannelState = try await self.run.server.post("channels", request)
+        var state: ChannelState = try await self.run.server.post("channels", request)
+        if self.plan.assumesFreeName { state.status = "created" }
         if topic.isShortened, state.status == "created" { self.run.change("topic_shortened") }
         return state
     }

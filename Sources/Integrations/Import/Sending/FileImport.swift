@@ -28,8 +28,14 @@ struct FileImport: Sendable {
 
     /// - Throws: if the cluster has no room or stays unavailable. A later run can then still import the file.
     func upload(_ file: ExportFile, to channel: ChannelID, at time: Int64) async throws -> Outcome {
+        try await Self.upload(file, self.bytes(of: file), to: channel, at: time, self.server)
+    }
+
+    static func upload(
+        _ file: ExportFile, _ content: FileBytes, to channel: ChannelID, at time: Int64, _ server: any ImportServer
+    ) async throws -> Outcome {
         let (bytes, size): (ScratchFile, Int)
-        switch try await self.bytes(of: file) {
+        switch content {
         case .found(let found, let foundSize): (bytes, size) = (found, foundSize)
         case .missing(let reason): return .missing(reason: reason)
         case .failed(let cause): return .failed(cause: cause)
@@ -46,7 +52,7 @@ struct FileImport: Sendable {
             }
         }
         do {
-            return .uploaded(id: try await self.upload(bytes, size: size, request: request))
+            return .uploaded(id: try await self.upload(bytes, size: size, request: request, server))
         } catch let refusal as ImportRefusal where refusal.status == 413 {
             return .missing(reason: "file_too_large")
         } catch let refusal as ImportRefusal where refusal.status == 422 {
@@ -55,15 +61,17 @@ struct FileImport: Sendable {
     }
 
     /// Each attempt asks for a new URL, because the node of the last one may be gone.
-    private func upload(_ bytes: ScratchFile, size: Int, request: [UInt8]) async throws -> String {
+    private static func upload(_ bytes: ScratchFile, size: Int, request: [UInt8], _ server: any ImportServer)
+        async throws -> String
+    {
         for attempt in 0..<Self.attemptsMax {
             try await Task.sleep(for: .seconds(attempt))
-            let created: Created = try await self.server.post("files", request)
+            let created: Created = try await server.post("files", request)
             let upload = created.upload
-            guard try await self.server.put(bytes, size: size, to: upload.url, headers: upload.headers ?? [:]) else {
+            guard try await server.put(bytes, size: size, to: upload.url, headers: upload.headers ?? [:]) else {
                 continue
             }
-            try await self.server.send("files/\(created.file.id)/complete", Array("{}".utf8))
+            try await server.send("files/\(created.file.id)/complete", Array("{}".utf8))
             return created.file.id
         }
         throw ImportFailure(

@@ -1,3 +1,4 @@
+import ChatModel
 import Foundation
 import JSON
 
@@ -7,6 +8,9 @@ package protocol ImportServer: Sendable {
     ///
     /// - Throws: `ImportRefusal` for a final error response.
     func request(_ path: String, body: [UInt8]?) async throws -> Data
+
+    /// As `request`, with a method such as PATCH.
+    func change(_ method: String, _ path: String, _ body: JSONObject) async throws
 
     /// Sends a file's bytes, once.
     ///
@@ -44,9 +48,19 @@ package enum FileBytes: Sendable {
     case failed(cause: String)
 }
 
+private struct RetentionSettings: Decodable { let retention_days, retention_days_min, retention_days_max: UInt32? }
+
 extension ImportServer {
     func get<Response: Decodable>(_ path: String) async throws -> Response {
         try self.decode(try await self.request(path, body: nil), of: path)
+    }
+
+    /// The retention of a new channel.
+    func retentionDays() async throws -> Int64? {
+        let settings: RetentionSettings = try await self.get("/v1/admin/settings")
+        var policy = ChannelPolicy()
+        (policy.retentionDaysMin, policy.retentionDaysMax) = (settings.retention_days_min, settings.retention_days_max)
+        return policy.bounded(retentionDays: settings.retention_days).map { Int64($0) }
     }
 
     /// - Parameter route: the path after `/v1/admin/import/`.

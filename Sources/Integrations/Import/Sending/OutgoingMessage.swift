@@ -28,10 +28,14 @@ struct OutgoingMessage: Sendable {
     var mentions: [Mention] = []
     var fileIDs: [String] = []
     var appSource: JSONValue?
+    /// Those of a message from a backup, which need no translation.
+    var copiedAttachments: [JSONValue] = []
     /// The report counts a record when its last part is stored.
     var endsRecord = true
 
-    private var attachments: [JSONValue] { [self.part.post.layoutAttachment, self.appSource].compactMap(\.self) }
+    private var attachments: [JSONValue] {
+        [self.part.post.layoutAttachment, self.appSource].compactMap(\.self) + self.copiedAttachments
+    }
 
     /// As Slack's API stores it.
     ///

@@ -25,6 +25,7 @@ import { openInviteDialog } from "./invite-dialog.js"
 import { originNote } from "./origin.js"
 import { roles } from "./roles.js"
 import { select } from "./select.js"
+import { askToSecure } from "./stolen-account.js"
 import { dataTable, isTooNew, nothingMatches, queryOf, subject, timeCell } from "./table.js"
 
 const texts = phrases.adminPages
@@ -178,6 +179,7 @@ function menuOf(person, end, reload) {
     isOther && { text: phrases.askForNewPassword, icon: "reload", act: () => askToResetPassword(person) },
     isOther && second_factor &&
     { text: phrases.askToResetFactor, icon: "lock", act: () => askToResetFactor(person, reload) },
+    id !== me.id && { text: phrases.askToSecure, icon: "lock", act: () => attempt(askToSecure(person, reload)) },
     "-",
     isOther &&
     { text: phrases.askToDeactivate, icon: "leave", isGrave: true, act: () => askToDeactivate(person, reload) },

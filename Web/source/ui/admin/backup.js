@@ -78,13 +78,14 @@ export function backupPart() {
 
 function howToStart(installation) {
   const key = pathFor(installation, "backup.key")
-  const isPackage = installation.kind === "package"
-  const create = `roost key new --out ${isPackage ? key : "backup.key"}`
+  const caution = element("p.caution", {}, texts.offAbout)
+  if (installation.kind === "package") {
+    return [caution, element("p", {}, texts.runSetup), commandBlock("sudo roost-setup backup /mnt/backup/roost")]
+  }
   return [
-    element("p.caution", {}, texts.offAbout),
+    caution,
     element("p", {}, texts.createKey),
-    commandBlock(isPackage ? `sudo ${create}\nsudo chown roost: ${key}` : create),
-    isPackage && element("p", {}, texts.allowFolder),
+    commandBlock("roost key new --out backup.key"),
     settingAdvice(installation, [
       { name: "backup-to", value: "DIR|s3://BUCKET" },
       { name: "backup-key-file", value: key },
@@ -107,7 +108,7 @@ function factsOf({ state, point, lag_seconds, node_id, archive, scrub }, nodes) 
   const fact = (name, value) => value ? [element("dt.quiet", {}, name), element("dd", {}, value)] : []
   const code = (text) => text && element("bdi", { dir: "ltr" }, text)
   const when = (time) => time && element("time", { datetime: time, title: exactTime(time) }, ago(secondsSince(time)))
-  // An idle workspace gets no new points, so the point's age alone would look like a fault.
+  // An idle workspace gets only one point a day, so the point's age alone would look like a fault.
   const pending = lag_seconds ? texts.oldestChange(ago(lag_seconds)) : lag_seconds === 0 && state === "ok" && texts.none
   return [
     ...fact(texts.lastPoint, when(point) || texts.noPoint),

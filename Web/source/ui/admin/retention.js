@@ -1,11 +1,12 @@
 // The number of days after which messages are deleted, for the workspace or for one channel.
 
-import { knowPermissions } from "../../state/permissions.js"
+import { awaitPermissions, knowPermissions } from "../../state/permissions.js"
 import { phrases } from "../../all-phrases.js"
 import { channelCard } from "../channels/channel-card.js"
 import { confirm } from "../widgets/confirm.js"
 import { element } from "../widgets/element.js"
 import { field } from "../widgets/form.js"
+import { fullTime } from "../widgets/times.js"
 import { settingNames } from "./setting-names.js"
 import { workspaceCard } from "./workspace-card.js"
 
@@ -41,16 +42,43 @@ export async function allowsBounds(after, before) {
   })
 }
 
-/**
- * A shorter period deletes messages, so it needs a confirmation. `days` is undefined if it is unchanged. Without `channel`,
- * the period is the workspace's.
- */
-export const allowsRetention = async (days, before, channel) =>
-  !days || (before && days >= before) ||
-  await confirm({
+/** An empty field means the workspace's period, which may be shorter. `days` is undefined if it is unchanged. */
+export async function allowsChannelRetention(days, channel, before) {
+  if (days === undefined) return true
+  const { retention_days, retention_days_min, retention_days_max } = await awaitPermissions()
+  const applied = (own) =>
+    Math.min(Math.max(own ?? retention_days ?? Infinity, retention_days_min ?? 0), retention_days_max ?? Infinity)
+  return await allowsRetention(applied(days), applied(before), channel)
+}
+
+/** A shorter period deletes messages, so it needs a confirmation. Without `channel`, the period is the workspace's. */
+export async function allowsRetention(days, before, channel) {
+  if (!days || days >= (before ?? Infinity)) return true
+  const horizon = Date.now() - days * 86_400_000
+  const isYounger = Date.parse(channel?.created_at) > horizon
+  return await confirm({
     title: phrases.deleteOldMessages,
     object: channel ? channelCard(channel) : workspaceCard(),
     text: phrases.deleteOldMessagesAbout(days),
+    content: [
+      !isYounger && element("p.caution", {}, phrases.deletedAtOnce(fullTime(horizon))),
+      channel && nameField(channel.name),
+    ],
     verb: phrases.end,
     autofocus: false, // Enter has led here, and a second one must not delete.
   })
+}
+
+function nameField(name) {
+  const label = phrases.typeToConfirm(name)
+  const plain = (text) => text.trim().replace(/^#/, "").normalize("NFKC").toLowerCase()
+  const oninput = () => input.setCustomValidity(plain(input.value) === plain(name) ? "" : label)
+  const input = element("input", {
+    name: "confirmation",
+    required: true,
+    autofocus: true,
+    autocomplete: "off",
+    oninput,
+  })
+  return field(label, input)
+}

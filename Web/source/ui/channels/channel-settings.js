@@ -4,7 +4,7 @@ import { knowPermissions } from "../../state/permissions.js"
 import { patch, post } from "../../state/rest.js"
 import { phrases } from "../../all-phrases.js"
 import { attempt } from "../messages/actions.js"
-import { allowsRetention, channelRetentionField } from "../admin/retention.js"
+import { allowsChannelRetention, channelRetentionField } from "../admin/retention.js"
 import { select } from "../admin/select.js"
 import { settingChoices } from "../admin/setting-names.js"
 import { confirm } from "../widgets/confirm.js"
@@ -32,7 +32,7 @@ export function settingsPart(channel, close) {
         .map(([name, value]) => [name, name in clean ? clean[name](value) : value])
         .filter(([name, value]) => value !== (shown[name] ?? null)),
     )
-    if (!(await allowsRetention(changes.retention_days, shown.retention_days, channel))) return
+    if (!(await allowsChannelRetention(changes.retention_days, channel, shown.retention_days))) return
     if (changes.type === "public" && !(await confirmPublic(channel))) return
     Object.assign(changes, await rights?.posterChanges())
     if (Object.keys(changes).length) await patch(path, changes)

@@ -1,11 +1,12 @@
 // Files are asked for when they come near the view, and again with pauses while nobody has looked through them yet.
 
-import { addressOfFile, forgetAddress, knownAddress } from "../../state/files.js"
+import { addressOfFile, forgetAddress, isUnscanned, knownAddress } from "../../state/files.js"
 import { Problem } from "../../state/http.js"
 import { loadPicture, pictureAddresses, storedPicture } from "../../state/pictures.js"
 import { phrases } from "../../phrases.js"
 import { attempt } from "../messages/actions.js"
 import { element } from "../widgets/element.js"
+import { say } from "../widgets/notice.js"
 import { isPicture, reasonOf } from "./naming.js"
 
 const pauses = [400, 800, 1_500, 3_000, 6_000, 12_000, 30_000]
@@ -73,6 +74,7 @@ async function bring(place, sign, file, kinds, show, onfail) {
 export async function download({ id, name }) {
   const address = await attempt(addressOfFile(id, "saving"))
   if (address) element("a", { href: address, download: name }).click()
+  if (isUnscanned(id, "saving")) say(phrases.tooLargeToScan)
 }
 
 /** The node serves the file in a sandbox, where it can run no script. */

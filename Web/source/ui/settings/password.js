@@ -49,7 +49,7 @@ export function askToResetPassword(person) {
     personCard(person),
     element("p", {}, phrases.passwordReset),
     ...(isUsable ? [] : [element("p.caution", {}, phrases.passwordIsForAdmins)]),
-    newPasswordField({ type: "text", value: madePassword(), autocomplete: "off", autofocus: true }),
+    randomPasswordField(),
   ]
   openForm(phrases.newPasswordFor(titleName(person)), fields, phrases.changePassword, save)
 }
@@ -62,6 +62,9 @@ const newPasswordField = (attributes) =>
     input({ name: "new_password", minlength: lengthMin, ...attributes }),
     phrases.fieldErrors.tooShort(lengthMin),
   )
+
+export const randomPasswordField = () =>
+  newPasswordField({ type: "text", value: madePassword(), autocomplete: "off", autofocus: true })
 
 // No two look alike. There are 32, so that a random byte selects each with the same probability.
 const letters = "abcdefghijkmnpqrstuvwxyz23456789"

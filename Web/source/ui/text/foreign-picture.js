@@ -1,6 +1,7 @@
 // A picture on another site. A node fetches it, so the site learns nothing of who reads here.
 
 import { pictureBehind } from "../../state/links.js"
+import { signedURLHere } from "../../state/nodes.js"
 import { element } from "../widgets/element.js"
 
 /** Empty until the node has the picture. Shows `fallback` if there is none. */
@@ -17,7 +18,8 @@ export function foreignPicture(url, { alt = "", className = "", fallback = null 
 
 /** The `img` for a response with `image_url`. */
 export function fetchedPicture({ image_url, image_width, image_height }, alt, fail) {
-  const picture = element("img", { alt, width: image_width, height: image_height, loading: "lazy", src: image_url })
+  const src = signedURLHere(image_url)
+  const picture = element("img", { alt, width: image_width, height: image_height, loading: "lazy", src })
   picture.addEventListener("error", fail)
   return picture
 }

@@ -35,7 +35,8 @@ struct UndrainCommand: CtlSubcommand {
 struct CanStopCommand: CtlSubcommand {
     static let configuration: CommandConfiguration = .ctl(
         "can-stop", "Check whether nodes can be stopped safely.", arguments: "<node> ...",
-        details: "Exits with 1 if a shard would have no caught-up majority without these nodes.",
+        details:
+            "Exits with 1 if a shard would have no caught-up majority without these nodes, or if the others still lack files.",
         example: "10.0.0.3:7400 10.0.0.6:7400")
 
     @Argument(help: ArgumentHelp(nodeHelp, valueName: "node")) var nodes: [String]

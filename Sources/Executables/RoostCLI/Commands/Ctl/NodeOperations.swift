@@ -102,9 +102,11 @@ struct NodeOperations {
     private struct Verdict: Codable {
         let canStop: Bool
         let shardIDs: [UInt32]
+        let fileShardIDs: [UInt32]?
         enum CodingKeys: String, CodingKey {
             case canStop = "can_stop"
             case shardIDs = "shard_ids"
+            case fileShardIDs = "file_shard_ids"
         }
     }
 
@@ -123,6 +125,9 @@ struct NodeOperations {
             try self.options.print(verdict)
         } else if verdict.canStop {
             print("yes: every shard keeps its majority without \(named)")
+        } else if verdict.shardIDs.isEmpty, let lacking = verdict.fileShardIDs {
+            let shards = lacking.map(String.init).joined(separator: ", ")
+            print("no: the other nodes do not have all files of these shards yet: \(shards)")
         } else {
             let shards: String = verdict.shardIDs.map(String.init).joined(separator: ", ")
             print("no: without \(named), these shards have no caught-up majority: \(shards)")

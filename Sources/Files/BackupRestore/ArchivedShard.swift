@@ -1,0 +1,91 @@
+import BackupArchive
+import ChatMachine
+import ChatModel
+import ClusterModel
+import Placement
+import Projections
+
+/// One shard of a restore point, decrypted into a temporary folder for as long as it is read.
+package struct ArchivedShard {
+    private let machine: ShardMachine
+    private let projection: ShardProjection
+
+    /// - Parameter channel: its shard is read; nil for the directory.
+    package static func read<Value>(
+        of channel: ChannelID?, at point: RestorePoint, in cluster: ClusterArchive, progress: RestoreProgress,
+        _ body: (ArchivedShard) throws -> Value
+    ) async throws -> Value {
+        let source = try PointSource(point, in: cluster, progress: progress)
+        let shard = channel.map { source.map.shard(ofKey: $0.high, $0.low) } ?? .directory
+        guard let state = point[shard], !point.stopped.contains(where: { $0.shard == shard }) else {
+            throw RestoreFailure.inconsistent(
+                "the point lacks the latest writes of shard \(shard); choose another with --at")
+        }
+        progress.update { $0 = RestoreProgress.Counts(step: "", shards: 1) }
+        return try await ScratchFolder.with { path in
+            try await source.withState(of: state, in: ShardFolder(directory: path)) { replay, projection in
+                try body(ArchivedShard(machine: replay.machine, projection: projection))
+            }
+        }
+    }
+
+    /// In the directory.
+    package func channel(named folded: String) throws -> ChannelID? {
+        let owner = try self.answer(GetNameOwner(UniqueName(kind: .channel, name: folded)), as: .nameOwner)
+        if case .channel(let id)?? = owner { return id } else { return nil }
+    }
+
+    /// Returns nil if the channel did not exist at the point.
+    package func channel(_ id: ChannelID) throws -> ChannelView? {
+        try self.answer(GetExportPart.channel(id), as: .channel)
+    }
+
+    package func members(of channel: ChannelID) throws -> [MemberRecord] {
+        var members: [MemberRecord] = []
+        while let page = try self.answer(
+            GetExportPart.members(channel, after: members.last?.user, limit: 1_000), as: .members),
+            !page.isEmpty
+        {
+            members += page
+        }
+        return members
+    }
+
+    /// Passes the messages to `body` in pages, oldest first, with all reactions and with the files that could be downloaded.
+    package func messages(of channel: ChannelID, _ body: ([MessageView], [KeptFile]) throws -> Void) throws {
+        var last: UInt64 = 0
+        while var page = try self.answer(GetExportPart.messages(channel, after: last, limit: 200), as: .messages)?
+            .messages,
+            let end = page.last?.id.seq
+        {
+            try Task.checkCancellation()
+            last = end
+            for index in page.indices where page[index].reactions.contains(where: { $0.count > $0.users.count }) {
+                page[index].reactions = try self.answer(GetExportPart.reactions(page[index].id), as: .reactions) ?? []
+            }
+            let files = try page.flatMap(\.content.files).filter { !$0.isDeleted }
+                .compactMap { try self.answer(GetFilePieces($0.id, for: nil), as: .filePieces) }
+                .filter { $0.file.state == .clean }
+            try body(page, files.map { KeptFile(id: $0.file.id, chunks: $0.pieces.flatMap(\.chunks)) })
+        }
+    }
+
+    /// Returns nil for a refusal, which here means that the thing does not exist.
+    private func answer<Value>(_ query: some Query, as form: AnswerCase<Value>) throws -> Value? {
+        switch self.machine.answer(query) {
+        case .answer(let answer): form.unwrap(answer)
+        case .needsHistory(let request): form.unwrap(try self.projection.answer(request))
+        }
+    }
+}
+
+extension ClusterArchive {
+    /// Returns nil if the chunk is damaged or missing, which costs only its file.
+    package func intactChunk(_ chunk: FileChunk, of shard: ShardID) async throws -> [UInt8]? {
+        do {
+            return try await self.chunk(chunk.digest, of: shard)
+        } catch let error where ShardFailure(shard: shard, cause: error).isArchiveDamage {
+            return nil
+        }
+    }
+}

@@ -1,0 +1,48 @@
+// @ts-check
+// Locks a thief out of an account. A thief may have added an address or an identity, so each stays only if it is selected.
+
+import { get, post } from "../../state/rest.js"
+import { phrases } from "../../all-phrases.js"
+import { personCard } from "../people/person-card.js"
+import { randomPasswordField } from "../settings/password.js"
+import { confirm } from "../widgets/confirm.js"
+import { element, named } from "../widgets/element.js"
+import { dateOf } from "../widgets/times.js"
+import { say } from "../widgets/notice.js"
+
+/** @import { User } from "../../../types/api.js" */
+/** @typedef {{ provider: string, label: string, linked_at: string, managed: boolean }} Identity */
+
+/**
+ * @param {User} person
+ * @param {() => void} onchange
+ */
+export async function askToSecure(person, onchange) {
+  const path = `/v1/admin/users/${person.id}`
+  /** @type {{ items: Identity[] }} */
+  const { items } = await get(`${path}/identities`)
+  const choices = items.filter(({ managed }) => !managed).map(({ provider, label, linked_at }) =>
+    choice(`provider ${provider}`, provider, `${label} · ${phrases.identities.linkedOn(dateOf(linked_at))}`)
+  )
+  if (person.email) choices.unshift(choice("keep_email", person.email, person.email))
+  /** @param {Record<string, string>} values */
+  const act = ({ new_password, keep_email, ...providers }) =>
+    post(`${path}/secure`, { new_password, keep_email, keep_providers: Object.values(providers) }).finally(onchange)
+  const isDone = await confirm({
+    title: phrases.secureAccount,
+    object: personCard(person),
+    text: phrases.secureAbout,
+    content: [
+      randomPasswordField(),
+      choices.length > 0 && element("fieldset.erasure-choices", {}, element("legend", {}, phrases.secureKeep), choices),
+    ],
+    verb: phrases.secureAccount,
+    autofocus: false,
+    act,
+  })
+  if (isDone) say(phrases.passwordChanged)
+}
+
+/** @type {(name: string, value: string, text: string) => HTMLElement} */
+const choice = (name, value, text) =>
+  element("label.check", {}, element("input", { type: "checkbox", name, value }), named(text))
