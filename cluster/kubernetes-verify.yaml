@@ -31,9 +31,8 @@ spec:
                 - verify
                 - --from=$(ROOST_BACKUP_TO)
                 - --key-file=$(ROOST_BACKUP_KEY_FILE)
-                # Longer than the longest time in which nobody writes.
+                # Even an idle cluster writes a point every day.
                 - --max-age=26h
-                # - --cluster=ID
               envFrom:
                 - secretRef: {name: roost-settings, optional: true}
                 - secretRef: {name: roost-backup}

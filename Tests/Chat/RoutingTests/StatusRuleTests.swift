@@ -119,3 +119,20 @@ import Testing
         #expect(ClockComparison(peers: peers, nodeCount: nodeCount).isOwnClockWrong == isWrong)
     }
 }
+
+extension StatusRuleTests {
+    @Test func `a node cannot stop while another still copies its files`() {
+        func mustWait(_ missing: Int?...) -> Bool {
+            let plain = Self.status(zones: "---", shards: [[0, 1, 2]])
+            let nodes = zip(plain.nodes, missing).map { node, count in
+                var health = NodeHealth(warnings: [])
+                health.missingChunks[.directory] = count
+                return ClusterStatus.Node(record: node.record, gossip: "alive", health: health)
+            }
+            let status = ClusterStatus(cluster: nil, epoch: .zero, nodes: nodes, shards: plain.shards)
+            return !status.shards(lackingFilesWithout: [Self.node(0)]).isEmpty
+        }
+        #expect(mustWait(0, 0, 7) && mustWait(0, nil, nil) && mustWait(2, 2, 3))
+        #expect(!mustWait(0, 0, 0) && !mustWait(0, 0, nil) && !mustWait(7, 0, 0) && !mustWait(2, 2, 2))
+    }
+}

@@ -23,17 +23,21 @@ ADMIN = ROOT / "docs/admin"
 COMMANDS = {heading: blocks for page in ("backup.md", "restore.md", "backup-reference.md")
             for heading in re.findall(r"^#+ (.+)$", (ADMIN / page).read_text(), re.M)
             if (blocks := commands(page, heading))}
-NEW_KEY, NEW_FOLDER, SETTINGS = COMMANDS["Turn on backups"]
-SET_ASIDE, RESTORE, START = COMMANDS["Restore the workspace"]
+(IN_BUCKET,) = COMMANDS["In a bucket"]
+NEW_KEY, LIST = IN_BUCKET.splitlines()[0], "sudo roost backup list"
+# These two stand in for roost-setup, which needs systemd.
+IN_FOLDER = r"printf 'ROOST_BACKUP_%s\n' TO=/mnt/backup/roost KEY_FILE=/etc/roost/backup.key > /etc/roost/roost.env"
+SET_ASIDE = "old=$(mktemp -u before-restore.XXXX); mv data $old; mkdir data; mv $old data"
+_, RESTORE, START = COMMANDS["Restore the workspace"]
 RESTORE_COPY, SERVE_COPY = COMMANDS["Rehearse a restore, or make a staging copy"][0].splitlines()
 SERVICE = "set -a; . /etc/roost/roost.env; exec roost serve --data /var/lib/roost"
-# Like the real one, it passes credentials on only with -E. `roost config` reads the service's settings.
+# Like the real one, it passes credentials on only with -E. `roost config` and `roost backup` read the service's settings.
 SUDO = """#!/bin/bash
 if [ "$1" = -E ]; then shift; else unset "${!ROOST_S3_@}" "${!AWS_@}"; fi
 if [ "$1" = -u ]; then shift 2; fi
 case "$1 $2" in
     "systemctl "* | "chown "*) exit ;;
-    "roost config") set -a; ROOST_DATA=data; . etc/roost.env ;;
+    "roost config" | "roost backup") set -a; ROOST_DATA=data; . etc/roost.env ;;
 esac
 exec "$@"
 """
@@ -107,7 +111,7 @@ def shows(output, heading):
 def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
     shell = Shell(tmp_path)
     now, status, list_points, verify = "".join(COMMANDS["Check the backup"]).splitlines()
-    assert shell.run(NEW_KEY, NEW_FOLDER, SETTINGS).endswith("ok\n")
+    shell.run(NEW_KEY, IN_FOLDER)
     with shell.serving(SERVICE):
         ada = register(shell.live, "ada")
         room = ada.channel()["id"]
@@ -142,7 +146,10 @@ def test_from_the_first_key_to_a_rehearsal_and_a_restore(tmp_path):
         assert texts(ada, room) == ["the plan"]
         shell.run(now, admin=ada)
         new_id = ok(ada.get("/v1/cluster"))["cluster_id"]
-        assert f"Add --cluster {new_id} to" in output
+        elsewhere = "roost backup verify --from /mnt/backup/roost --key-file /etc/roost/backup.key"
+        assert new_id in shell.run(verify) and new_id in shell.run(elsewhere)
+        until(lambda: f"the points of cluster {old_id}" in shell.run(status, admin=ada))
+        assert ok(ada.get("/v1/cluster"))["warnings"] == []
         assert all(each in shell.run(list_points) for each in (old_id, new_id))
         shell.run(*COMMANDS["The archive after a restore"])
         assert old_id not in shell.run(list_points)
@@ -174,11 +181,11 @@ def in_bucket(store):
 @pytest.mark.long
 def test_in_a_bucket(tmp_path):
     shell = Shell(tmp_path)
-    settings, list_points = COMMANDS["In a bucket"]
+    settings, list_points = IN_BUCKET, LIST
     with BucketArchive(tmp_path) as store:
         store.s3.create_bucket(Bucket="my-files")
         shell.places.update(in_bucket(store))
-        shell.run(NEW_KEY, settings)
+        shell.run(settings)
         with shell.serving(SERVICE):
             ada = register(shell.live, "ada")
             cluster_id = ok(ada.get("/v1/cluster"))["cluster_id"]
@@ -216,11 +223,11 @@ def test_objects_come_back_from_a_versioned_bucket(tmp_path):
         pytest.skip("needs rclone: run scripts/setup --tests")
     shell = Shell(tmp_path)
     (tmp_path / "bin/rclone").symlink_to(rclone)
-    settings, list_points = COMMANDS["In a bucket"]
+    settings, list_points = IN_BUCKET, LIST
     with BucketArchive(tmp_path) as store:
         store.s3.put_bucket_versioning(Bucket=store.BUCKET, VersioningConfiguration={"Status": "Enabled"})
         shell.places.update(in_bucket(store))
-        shell.run(NEW_KEY, settings)
+        shell.run(settings)
         with shell.serving(SERVICE):
             ada = register(shell.live, "ada")
             file = upload(ada, "plan.txt", b"beans", channel_id=ada.channel()["id"])
@@ -232,7 +239,7 @@ def test_objects_come_back_from_a_versioned_bucket(tmp_path):
         assert "Get objects back" in shell.run(f"{list_points.strip()} 2>&1")
         assert "can be restored" in shell.run(*COMMANDS["Get objects back from a versioned bucket"])
 
-    shell.run(RESTORE_COPY.replace("/mnt/backup/roost", "/mnt/backup/recovered"))
+    shell.run(f"{RESTORE_COPY} --from /mnt/backup/recovered")
     with shell.serving(f"exec {SERVE_COPY}"):
         assert download(login(shell.rehearsal, "ada"), file) == b"beans"
 
@@ -240,7 +247,8 @@ def test_objects_come_back_from_a_versioned_bucket(tmp_path):
 def test_the_pages_have_no_other_commands():
     assert list(COMMANDS) == [
         "Turn on backups", "Check the backup", "Verify every day", "In a bucket", "At another provider",
-        "Keep daily and monthly points", "Restore the workspace", "The archive after a restore", "Rehearse a restore, or make a staging copy",
+        "Keep daily and monthly points", "Restore a deleted channel", "Restore the workspace",
+        "The archive after a restore", "Rehearse a restore, or make a staging copy",
         "Restore files into a bucket", "Restore without a shard", "Get objects back from a versioned bucket"]
 
 

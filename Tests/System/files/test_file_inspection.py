@@ -129,7 +129,10 @@ def test_an_infected_file_is_kept_from_everybody(admin, channel, data, signature
 def test_a_file_that_the_scanner_does_not_take_is_let_through(admin, channel):
     before = metric(admin, "roost_files_too_large_to_scan_total")
     data = os.urandom(6 << 20)
-    assert load(admin, settled(admin, send(admin, channel, "film.bin", data))) == data
+    file = settled(admin, send(admin, channel, "film.bin", data))
+    assert load(admin, file) == data and file["too_large_to_scan"]
+    assert admin.get(f"/v1/files/{file['id']}/download?redirect=false").json()["too_large_to_scan"]
+    assert "too_large_to_scan" not in settled(admin, send(admin, channel, "small.bin", data[:100]))
     until(lambda: metric(admin, "roost_files_too_large_to_scan_total") == before + 1, 30, "the count")
 
 

@@ -1,6 +1,6 @@
-"""The cluster steps of docs/admin/cluster.md, on separate hosts that have Debian's /etc/hosts.
+"""A cluster whose settings are written by hand, on separate hosts that have Debian's /etc/hosts.
 
-The test stands in for apt and systemd. test_package.py runs the real ones on one machine."""
+The test stands in for apt and systemd. test_join.py runs the real ones, with roost-setup."""
 
 import json
 import re
@@ -18,10 +18,12 @@ from roostkit.sandbox import commands, wait_healthy
 pytestmark = pytest.mark.heavy
 
 NAMES = "abcdef"
-SETTINGS, INSTALL_FIRST, INSTALL_WITH_KEY, DOCTOR = commands("cluster.md", "Install a cluster")
+(SETTINGS,) = commands("cluster.md", "Write the settings yourself")
 (SET_SHARDS,) = commands("cluster.md", "Choose the number of shards")
-(OPEN_PEER_PORT,) = commands("cluster.md", "Grow from one node to three")
-RESTART, STATUS = commands("cluster.md", "Add a node")
+TAKE_KEY, RESTART = "cp /etc/roost/cluster.key .", "systemctl restart roost\n"
+INSTALL_FIRST, OPEN_PEER_PORT = f"apt install; {TAKE_KEY}", SETTINGS + RESTART + TAKE_KEY
+INSTALL_WITH_KEY = "install -m 600 cluster.key /etc/roost; apt install"
+DOCTOR, STATUS = "roost doctor", "roost node status"
 (REBUILD,) = commands("../../RUNBOOK.md", "Rebuild a node")
 UNIT = " ".join(re.findall(r"^Environment=(.*)", (ROOT / "cluster/roost.service").read_text(), re.M))
 SHELL = """sudo() { "$@"; }

@@ -266,10 +266,28 @@ def test_the_backup_steps_work_under_systemd(debian):
     ada = register(server, "ada")
     channel = ada.channel()["id"]
     ada.say(channel, "hello")
-    debian.run("".join(commands("backup.md", "Turn on backups")))
-    verify = commands("backup.md", "Check the backup")[1]
-    server.wait_ready()
-    eventually(lambda: "can be restored" in debian.attempt(verify).stdout, "a restore point")
+    (turn_on,) = commands("backup.md", "Turn on backups")
+    for folder, complaint in [
+        ("/mnt/bakcup/roost", "does not exist"),
+        ("nas:/export/roost", "Mount a share first"),
+        ("/home/roost", "cannot use"),
+        ("/var/lib", "holds other files"),
+    ]:
+        assert complaint in debian.attempt(f"roost-setup backup {folder}").stderr
+    assert "can be restored" in debian.run("roost-setup backup '/mnt/a 100% disk'")
+    key = debian.run("cat /etc/roost/backup.key")
+    assert "Store a copy of /etc/roost/backup.key" in debian.run(f"mkdir /mnt/backup; {turn_on}")
+    assert debian.run("cat /etc/roost/backup.key") == key
+    assert "Copy its key" in debian.attempt(f"mv /etc/roost/backup.key .; {turn_on}").stderr
+    assert "can be restored" in debian.run("mv backup.key /etc/roost; " + commands("backup.md", "Check the backup")[1])
+
+    doomed = ada.channel("engineering")["id"]
+    ada.say(doomed, "the plan")
+    ada.post("/v1/admin/backup/now").raise_for_status()
+    ada.delete(f"/v1/admin/channels/{doomed}").raise_for_status()
+    (undo,) = commands("restore.md", "Restore a deleted channel")
+    status, screen = debian.type(undo, {"for ada: ": PASSWORD, "[y/N] ": "y"})
+    assert status == 0 and "Restored 1 message and 0 files into #engineering." in screen, screen
 
     restore_copy, serve_copy = commands("restore.md", "Rehearse a restore, or make a staging copy")[0].splitlines()
     debian.run(f"{restore_copy}; systemd-run --unit rehearsal {serve_copy}")
@@ -290,6 +308,12 @@ def test_the_backup_steps_work_under_systemd(debian):
     debian.run(start)
     assert [message["text"] for message in login(server.wait_ready(), "ada").history(channel)] == ["hello"]
     assert len(debian.run("ls -d /var/lib/roost/before-restore.*/identity").split()) == 1
+
+    # A new machine must not add its empty workspace to the archive.
+    debian.run(f"apt purge -y roost; find /var/lib/roost -mindepth 1 -delete; {INSTALL}")
+    server.wait_ready()
+    assert "The node was not restarted" in debian.run(turn_on)
+    debian.run(f"{set_aside}{restore.strip()} --cluster $(ls -tr /mnt/backup/roost/clusters | sed -n 1p)")
 
     # A backup disk that is not mounted must not keep chat from starting.
     debian.run("systemctl stop roost; mv /mnt/backup /mnt/gone; systemctl start roost")
@@ -371,7 +395,8 @@ def test_a_key_and_settings_from_before_the_installation_form_a_cluster(debian):
     )
     # The other nodes share the machine, and so need other ports.
     seeds = "a:7400,b:7401,c:7402"
-    settings, _, install_with_key, _ = commands("cluster.md", "Install a cluster")
+    (settings,) = commands("cluster.md", "Write the settings yourself")
+    install_with_key = f"install -m 600 cluster.key /etc/roost; {INSTALL}"
     debian.run("cp -p cluster.key others.key")
     debian.run(settings.replace("a:7400,b:7400,c:7400", seeds) + install_with_key)
     for number, name in enumerate("bc", 1):

@@ -95,7 +95,7 @@ def test_from_the_package_to_a_first_invite(package, tmp_path):
         directory = sandbox.start_pebble()
         sandbox.run("for name in pebble issuer; do cp $name.pem root/usr/local/share/ca-certificates/$name.crt; done")
         server.run(f"update-ca-certificates; echo ROOST_ACME_DIRECTORY={directory} >> /etc/roost/roost.env")
-        server.run(f"echo 127.0.0.1 {DOMAIN} >> /etc/hosts")
+        server.run(f"echo 127.0.0.1 {DOMAIN} >> /etc/hosts; mkdir /mnt/backup")
         setup.follow(server)
         invite_a_colleague(sandbox)
         for step in others:

@@ -10,16 +10,12 @@ import httpx
 import pytest
 from roostkit import mail, warning_causes
 from roostkit.archives import OPTIONS, Archive, roost
-from roostkit.browser import Browser
+from roostkit.browser import AnyCertificate
 from roostkit.load import until
 from roostkit.nodes import Cluster, free_ports
 from roostkit.paged import PagedWithLibrary
 from roostkit.rest import login, register
 from roostkit.rights import ok
-
-
-class AnyCertificate(Browser):
-    ARGUMENTS = ("ignore-certificate-errors",)
 
 
 class Site:

@@ -178,3 +178,7 @@ class Browser:
         with contextlib.suppress(FileExistsError):
             os.makedirs(os.path.dirname(path) or ".")
         self.driver.save_screenshot(str(path))
+
+
+class AnyCertificate(Browser):
+    ARGUMENTS = ("ignore-certificate-errors",)

@@ -33,6 +33,7 @@ class Debian:
     def __init__(self, sandbox: Sandbox, cgroups: list[Path], host: str | None = None) -> None:
         self.sandbox, self.cgroups, self.host = sandbox, cgroups, host
         self.root = sandbox.folder / (host or "root")
+        self.options = ""
 
     def boot(self) -> None:
         name = self.host or "server"
@@ -41,7 +42,7 @@ class Debian:
         self.process = self.sandbox.start(
             f"nspawn-{name}",
             f"{enter}exec systemd-nspawn -D {self.root} --boot --register=no --keep-unit "
-            f"--console=pipe --resolv-conf=off --link-journal=no --machine={name} {network}",
+            f"--console=pipe --resolv-conf=off --link-journal=no --machine={name} {network} {self.options}",
         )
         find_init = f"pgrep -x -P $(pgrep -of '^systemd-nspawn -D {self.root} ') systemd"
         self.init = eventually(lambda: self.sandbox.attempt(find_init).stdout.strip(), "systemd")
@@ -112,14 +113,16 @@ def require_debian(release: int = 12) -> None:
 
 
 @contextlib.contextmanager
-def booted(sandbox: Sandbox, package: Path | None, release: int = 12, host: str | None = None) -> Iterator[Debian]:
-    """A fresh system with the package's file in its working directory."""
+def booted(sandbox: Sandbox, package: Path | None, release: int = 12, host: str | None = None, share: Path | None = None) -> Iterator[Debian]:
+    """A fresh system with the package's file in its working directory. `share` is mounted at /mnt/backup."""
     with own_cgroups(host or "server") as cgroups:
         system = Debian(sandbox, cgroups, host)
         sandbox.run(f"mkdir {system.root}; tar -C {system.root} -xf {DEBIAN_ROOTS[release]}")
         (system.root / "etc/hosts").write_text("127.0.0.1 localhost server a\n")
         if package:
             system.receive(package)
+        if share:
+            system.options = f"--bind={share}:/mnt/backup"
         system.boot()
         try:
             yield system

@@ -281,6 +281,8 @@ def machine(scene: Scene) -> list[Entry]:
     return [(None, scene.member.id)]
 
 
+# backup/test_restore_channel.py takes this way.
+COPY = "Copy the channel from a backup, with its key", ("channel.restore",)
 RESTORE = "Restore a backup from a time when they were a member", ("cluster.restore",)
 # The others wait for mail, a hold or a command, or hash several passwords.
 QUICK = (invite, bot_token, app_secrets, import_map, import_members, workspace_export, person_export, scim_identity)
@@ -300,7 +302,7 @@ def test_the_manual_lists_the_same_ways() -> None:
     )
     rows = re.findall(r"^\| (.+) \| (`.+`) \|$", section, re.M)
     listed = [(name, tuple(re.findall(r"`(\S+)`", actions))) for name, actions in rows]
-    assert listed == [*((name, actions) for name, (_, actions) in WAYS.items()), RESTORE]
+    assert listed == [*((name, actions) for name, (_, actions) in WAYS.items()), COPY, RESTORE]
 
 
 @pytest.mark.parametrize(

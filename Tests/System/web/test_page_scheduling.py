@@ -169,10 +169,10 @@ def test_an_owner_sets_the_rules_of_a_channel(page, person):
     page.find("[name=type] [value=private]").click()
     page.find("[name=mention_right] [value=owners]").click()
     page.fill("name", taken["name"] + "\n")
-    page.find("dialog ~ dialog .grave").click()  # Retention deletes old messages, so it is confirmed.
+    page.fill("confirmation", channel["name"] + "\n")  # Retention deletes old messages, so it is confirmed.
     page.sees("This name is already taken.", "dialog .refusal")
     page.fill("name", channel["name"] + "\n")
-    page.find("dialog ~ dialog .grave").click()
+    page.fill("confirmation", channel["name"] + "\n")
     page.sees("Saved", ".notice")
     page.click("Close")
     now = person.get(f"/v1/channels/{channel['id']}").json()

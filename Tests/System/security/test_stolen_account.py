@@ -1,0 +1,55 @@
+"""The owner of an account learns of a thief by mail, and an administrator locks the thief out in one step."""
+
+import httpx
+import pytest
+from roostkit import mail
+from roostkit.factors import App
+from roostkit.load import until
+from roostkit.rest import PASSWORD, check_problem, login
+from roostkit.rights import create_bot, ok
+
+STOLEN, NEW = "the password of the thief", "the password of the owner"
+
+
+@pytest.fixture
+def admin(smtp):
+    with mail.workspace(smtp.url) as cluster:
+        yield cluster.admin
+
+
+def test_a_theft_is_reported_and_every_way_in_ends(admin, smtp):
+    node, thief = admin.node, mail.invited(admin)
+    path = f"/v1/admin/users/{thief.id}/secure"
+    check_problem(thief.post(f"/v1/admin/users/{admin.id}/secure", {"new_password": NEW}), 403)
+    ok(admin.put(f"/v1/admin/users/{thief.id}/role", {"role": "admin"}))
+    check_problem(thief.post(path, {"new_password": NEW}), 403)
+    check_problem(admin.post(path, {"new_password": "short"}), 422)
+
+    room = thief.channel(kind="private")["id"]
+    hook = ok(thief.post("/v1/webhooks/incoming", {"channel_id": room, "name": "builds"}))["url"]
+    script = ok(thief.post("/v1/admin/script-tokens", {"name": "door", "scope": "status"}))["token"]
+    bot = create_bot(thief)
+    App.enrol(thief)
+    ok(thief.put("/v1/users/me/password", {"current_password": PASSWORD, "new_password": STOLEN}))
+    subjects = {f"[Harbor Labs] Your {what} was changed" for what in ("password", "two-factor authentication")}
+    until(lambda: subjects <= {each["Subject"] for each in smtp.to(thief.address)}, 30, "both notices")
+    link = mail.reset_token(thief, smtp)
+
+    def ways():
+        return [
+            thief.get("/v1/users/me").is_success,
+            bot.get("/v1/users/me").is_success,
+            httpx.post(hook.replace(mail.PUBLIC_URL, node.http), json={"text": "hello"}).is_success,
+            httpx.get(f"{node.http}/v1/cluster", headers={"Authorization": f"Bearer {script}"}).is_success,
+        ]
+
+    assert all(ways())
+    ok(admin.post(path, {"new_password": NEW, "keep_email": thief.address}))
+    assert not any(ways())
+    assert not mail.call(node, "/auth/password/reset", token=link, new_password=STOLEN).is_success
+    owner = login(node, thief.name, NEW)
+    assert ok(owner.get("/v1/users/me"))["email_verified"] and len(owner.history(room)) == 1
+
+    # The thief changed the address after the administrator had looked.
+    ok(admin.post(path, {"new_password": NEW, "keep_email": "earlier@example.org"}))
+    assert not ok(login(node, thief.name, NEW).get("/v1/users/me")).get("email")

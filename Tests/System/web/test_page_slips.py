@@ -1,0 +1,47 @@
+"""The question before a shorter retention, its notice, and the action for a stolen account."""
+
+import pytest
+from roostkit.browser import Browser
+from roostkit.channel_panel import open_panel
+from roostkit.rest import login, register
+from roostkit.rights import ok
+from roostkit.sample_import import START, send
+
+pytestmark = pytest.mark.usefixtures("chromium")
+
+
+def test_a_shorter_retention_needs_the_name_and_leads_an_administrator_to_its_author(alone):
+    ada, ben = register(alone, "ada"), register(alone, "ben")
+    room = send(ada, "channels", key="a", name="plans", type="public", created_at=START)["id"]
+    send(ada, f"channels/{room}/members", members=[{"user_id": each.id, "owner": True} for each in (ada, ben)])
+    send(ada, f"channels/{room}/finish")
+    ok(ben.patch(f"/v1/channels/{room}", {"retention_days": 9000}))
+    ok(ben.patch("/v1/users/me", {"email": "ben@example.org"}))
+    ok(ada.put("/v1/admin/settings", {"retention_days": 30}))
+    with Browser(f"{alone.http}/#/c/{room}") as page:
+        page.sign_in("ada")
+        open_panel(page, "settings")
+        # The empty field stands for the workspace's shorter period.
+        page.fill("retention_days", "\n")
+        page.sees("older than 30 days", "dialog ~ dialog")
+        page.sees("will be deleted at once", "dialog ~ dialog")
+        page.fill("confirmation", "plan\n")
+        page.sees("Type “plans” to confirm", ".field-error")
+        assert ok(ada.get(f"/v1/channels/{room}"))["retention_days"] == 9000
+        page.fill("confirmation", "#Plans\n")
+        page.sees("Saved", ".notice")
+        page.click("Close")
+
+        page.go("#/inbox")
+        page.find("main li a", "Message retention was shortened").click()
+        page.sees("changed the retention of", "tbody")
+
+        page.go("#/admin/people")
+        page.find("tbody tr", "@ben").find_element("css selector", "[aria-haspopup=menu]").click()
+        page.click("Secure stolen account…", ".menu button")
+        password = page.find("[name=new_password]").get_property("value")
+        page.click("ben@example.org", "dialog label")
+        page.click("Secure account", "dialog button.grave")
+        page.until(lambda: not page.all("dialog[open]"))
+        assert ben.get("/v1/users/me").status_code == 401
+        assert ok(login(alone, "ben", password).get("/v1/users/me"))["email"] == "ben@example.org"
