@@ -2,8 +2,8 @@
 
 import json
 import os
+import re
 import signal
-import time
 
 import httpx
 import pytest
@@ -120,12 +120,14 @@ def test_a_deleted_channel_returns_whole_and_nothing_else_changes(site):
     copy = site.copy("engineering")
     channel = ok(ada.get(f"/v1/channels/{copy['id']}"))
     assert [channel[name] for name in ("name", "type", "member_count")] == ["Engineering", "private", 1]
-    assert copy["exists"] and shown(ada, copy["id"]) == before
+    assert (copy["exists"], copy["messages"]) == (True, 0) and shown(ada, copy["id"]) == before
     assert [ben.get(path).json() for path in ("/v1/users", "/v1/users/me/channels", "/v1/notifications")] == others
     entry = site.audit(action="channel.restore", target=room)[0]
     assert (entry["actor_id"], entry["details"]) == (ada.id, {"channel_id": copy["id"], "point": copy["point"]})
     add(ada, copy["id"], ben)
     ben.say(copy["id"], "We are back")
+    site.delete(copy["id"])
+    assert f"give {room} for the original" in site.restore("engineering", status=1).stderr
 
 
 def test_a_shorter_retention_notifies_and_can_be_undone(site):
@@ -136,14 +138,16 @@ def test_a_shorter_retention_notifies_and_can_be_undone(site):
     for days in 1, 30, None:
         ok(carl.patch(f"/v1/channels/{room}", {"retention_days": days}))
         until(lambda: texts(carl, room) == ["today"])
+    point = site.copy(room, "--dry-run")["point"]
     ok(ada.put(SETTINGS, {"retention_days": 100}))
     [notice] = until(lambda: ok(ada.get("/v1/notifications?type=retention_shortened"))["items"])
     assert (notice["actor_id"], notice["channel_id"]) == (carl.id, None)
 
-    assert "retention of 100 days drops 3 older messages" in site.restore(room, "--dry-run").stdout
+    assert "retention of 100 days drops 3 older messages" in site.restore(room, "--at", point).stdout
+    assert re.findall(r"fell to (\d+)", site.restore(name, "--dry-run").stderr) == ["100", "1"]
     ok(ada.put(SETTINGS, {"retention_days": None}))
-    copy = site.copy(name)
-    assert copy["name"] == f"{name}-restored" and texts(ada, copy["id"]) == ["old 0", "old 1", "old 2", "today"]
+    copy = site.copy(name, "--at", point)
+    assert copy["name"] == f"{name}-restored-2" and texts(ada, copy["id"]) == ["old 0", "old 1", "old 2", "today"]
     assert texts(carl, room) == ["today"]
 
     ok(ada.put(f"/v1/admin/users/{carl.id}/role", {"role": "admin"}))
@@ -185,11 +189,14 @@ def test_nothing_of_an_erased_or_redacted_person_returns(site):
 def test_a_killed_run_leaves_no_copy_on_disk_and_is_continued(site):
     room, name = site.old_channel(site.ada, 6000)
     site.delete(room)
+    with site.archive.running("restore-channel", room, *site.options(site.ada)) as process:
+        until(lambda: list(site.scratch.glob("*/*.sqlite")), 120, "the decrypted shard")
+        process.send_signal(signal.SIGHUP)
+        assert process.wait(60) == 1 and list(site.scratch.iterdir()) == []
     with site.archive.running("restore-channel", name, *site.options(site.ada)) as process:
         until(lambda: site.audit(action="channel.restore", target=room), 120, "the start")
-        time.sleep(0.3)
-        process.kill()
-        assert process.wait() == -signal.SIGKILL
+        process.terminate()
+        assert process.wait(60) == -signal.SIGTERM
     assert list(site.scratch.iterdir()) == []
     assert texts(site.ada, site.copy(name)["id"]) == [f"old {number}" for number in range(6000)]
 

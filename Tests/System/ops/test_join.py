@@ -128,7 +128,7 @@ def test_one_node_grows_to_three_and_loses_the_first(site):
         assert "can take over the backup" in output and "survives no failure" in output.splitlines()[-1], output
         output = c.run(JOIN)
         assert "writes no backups" in output and "survives the loss of any one node" in output.splitlines()[-1], output
-        before = b.run(STATE)
+        before = b.run(f"sed -i s/PROXY_PASSWORD=.*/PROXY_PASSWORD=new/ /etc/roost/roost.env; {STATE}")
         b.run(JOIN)
         assert b.run(STATE) == before and not b.run("find /run -name 'roost-setup*'")
         assert chat.call("GET", "/v1/cluster")["warnings"] == []
@@ -142,6 +142,7 @@ def test_one_node_grows_to_three_and_loses_the_first(site):
         assert chat.history(name) == chat.sent
         assert sandbox.https("/ready", f"--connect-to ::{network.addresses[name]}:")
     eventually(lambda: chat.call("GET", "/v1/admin/backup")["state"] == "ok", "the second node's backup")
+    assert "would stop chat" in b.attempt("roost-setup join-file new.join --zone one").stderr
     assert "can be restored" in b.run("roost backup verify")
 
     # The first node has no seeds, and must still not create a second cluster.

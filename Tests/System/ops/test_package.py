@@ -312,7 +312,9 @@ def test_the_backup_steps_work_under_systemd(debian):
     # A new machine must not add its empty workspace to the archive.
     debian.run(f"apt purge -y roost; find /var/lib/roost -mindepth 1 -delete; {INSTALL}")
     server.wait_ready()
+    debian.run("echo ROOST_LISTEN=8081 >> /etc/roost/roost.env")  # As in a copy of the old settings.
     assert "The node was not restarted" in debian.run(turn_on)
+    debian.run("sed -i /=8081/d /etc/roost/roost.env")
     debian.run(f"{set_aside}{restore.strip()} --cluster $(ls -tr /mnt/backup/roost/clusters | sed -n 1p)")
 
     # A backup disk that is not mounted must not keep chat from starting.

@@ -98,7 +98,7 @@ def test_every_place_gives_the_same_name_and_remedy(name, tmp_path, paged):
         finding, *others = [each for each in site.doctor() if each["message"].startswith(name)]
         assert len(others) + 1 == check.stderr.count(f": {name}]")
         assert remedy in finding["advice"] and (finding["status"] == "failure") == (severity == "fault")
-        assert site.metric(name) == 1
+        assert site.metric(name) == len(others) + 1
         site.page.go("#/admin/overview")
         assert remedy in site.page.find(f".warnings [data-severity={severity}]", name).text
         site.page.click(warning["runbook"], ".warnings a")

@@ -34,15 +34,22 @@ If no other node uses it, run: chown -R roost: $folder"
     runuser -u roost -- test -w "$folder" || fail "the user roost cannot write to $folder; check the folders above it"
 }
 
-wait_for_first_point() {
-    local cluster=$1 faults seen=0 round
+# wait_for_point CLUSTER EARLIER-LISTING
+wait_for_point() {
+    local cluster=$1 point faults seen=0 round
     for ((round = 1; round <= 43200; round++)); do
-        [ -z "$(last_point "$cluster" 2>/dev/null)" ] || return 0
+        point=$(last_point "$cluster" 2>/dev/null) || true
+        [[ $2 == *"$point"* ]] || return 0
         systemctl is-active --quiet roost || fail "the node has stopped; see journalctl -u roost"
         # A fault from before the restart may take a moment to end.
         if faults=$(node_status | grep -E 'backup_(failing|differs)\]'); then seen=$((seen + 1)); else seen=0; fi
-        [ $seen -lt 10 ] || fail "there is no restore point. Correct this, and run the command again:"$'\n'"$faults"
-        ((round % 15)) || echo "Still copying. If you press Ctrl-C, the backup goes on."
+        if [ $seen -ge 10 ] && [[ $faults != *backup_failing* ]]; then
+            echo "$faults"
+            echo "This node is set up, but another one writes the backup. Give the others this key, and run the command there too."
+            exit
+        fi
+        [ $seen -lt 10 ] || fail "there is no new restore point. Correct this, and run the command again:"$'\n'"$faults"
+        ((round % 15)) || echo "Still waiting for the point. If you press Ctrl-C, the backup goes on."
         sleep 2
     done
     fail "there is no restore point after a day; see 'roost ctl backup status'"
@@ -51,7 +58,7 @@ wait_for_first_point() {
 set_up_backup() {
     [ $# = 1 ] || fail "$usage" 2
     [[ $1 == /* ]] || fail "'$1' is not a folder's full path. Mount a share first; for a bucket, see \"In a bucket\" in the manual" 2
-    local folder key earlier status cluster listed=""
+    local folder key earlier cluster listed
     folder=$(realpath -m "$1") key=$(setting ROOST_BACKUP_KEY_FILE /etc/roost/backup.key) earlier=$(setting ROOST_BACKUP_TO)
     cd /
     prepare_folder "$folder"
@@ -64,16 +71,13 @@ set_up_backup() {
     chmod 600 "$key"
     listed=$(runuser -u roost -- roost backup list --from "$folder" --key-file "$key" 2>&1) || fail "${listed#roost: }"
     ROOST_BACKUP_TO=$folder ROOST_BACKUP_KEY_FILE=$key roost config check >/dev/null
-    status=$(node_status) || true
-    cluster=$(status_field cluster <<<"$status")
-    if [ "$(active_nodes <<<"$status" | wc -l)" -ge 3 ] && [ "$(status_field survives <<<"$status")" = nothing ]; then
-        fail "a restart of this node would stop chat now; see 'roost node status'"
-    fi
+    cluster=$(node_status | status_field cluster) || true
+    require_safe_restart
 
     allow_folder "$folder"
     write_settings "ROOST_BACKUP_TO=$folder" "ROOST_BACKUP_KEY_FILE=$key"
-    # On a new machine, a restart would add the empty workspace to the archive that is to be restored.
-    if [[ $listed == *CLUSTER* && $listed != *"${cluster:-no cluster}"* ]] && { [ -z "$cluster" ] || has_no_account; }; then
+    # On a new machine, a restart would publish the empty workspace, and add it to the archive that is to be restored.
+    if [[ $listed == *CLUSTER* && $listed != *"${cluster:-no cluster}"* ]] && { [ -z "$cluster" ] || ! has_had_account || has_no_account; }; then
         echo "The settings now name $folder, which holds a workspace. The node was not restarted. To restore it, run:"
         echo "  sudo roost-setup set-aside && sudo roost backup restore --data $data"
         return
@@ -81,7 +85,8 @@ set_up_backup() {
     echo "Restarting the node, and waiting for the first restore point. The key is in $key."
     restart_node
     cluster=$(node_status | status_field cluster)
-    wait_for_first_point "$cluster"
+    # Every start is a write, and only a new point shows that the backup works now.
+    wait_for_point "$cluster" "$listed"
     as_node roost backup verify --cluster "$cluster"
     [ "${earlier:-$folder}" = "$folder" ] || echo "The earlier archive, $earlier, gets no new points, and nothing expires it."
     if [ "$(stat -c %d "$folder")" = "$(stat -c %d "$data/")" ]; then

@@ -54,6 +54,7 @@ open_peer_port() {
     changes=$(peer_settings "${address:-$current}")
     read -ra changes <<<"$changes"
     env "${changes[@]}" roost config check >/dev/null
+    require_safe_restart
     write_settings "${changes[@]}"
     echo "Restarting the node to open TCP port ${changes[0]##*:}. In your firewall, allow it only for the other nodes."
     restart_node

@@ -50,8 +50,7 @@ check_workspace() {
     elif [ ! -e "$data/identity" ] && [ -z "$(ls -A "$data/shards" 2>/dev/null)" ]; then
         state=joining
     else
-        [ ! -e "$(setting ROOST_WORKSPACE_MARKER /var/lib/roost-machine/workspace)" ] ||
-            refuse "this machine has had a workspace with accounts. $advice"
+        ! has_had_account || refuse "this machine has had a workspace with accounts. $advice"
         systemctl start roost
         wait_until_ready 60 && has_no_account || refuse "$data holds a workspace that may have accounts. $advice"
         state=empty
@@ -144,7 +143,7 @@ archive_problem() {
 plan_backup() {
     local archive problem
     archive=$(shared ROOST_BACKUP_TO)
-    [ -n "$archive" ] || return 0
+    [ -n "$archive" ] && [ "$archive" != "$(setting ROOST_BACKUP_TO)" ] || return 0
     problem=$(archive_problem)
     if [ -n "$problem" ]; then
         sed -i -E "/$backup_settings/d" "$work/final.env"
@@ -215,6 +214,11 @@ join_cluster() {
     reached=$(check_peers "$(fact SEEDS)")
     check_clock "${reached%%$'\n'*}"
     own=$(peer_settings "${address:-$(setting ROOST_PEER_ADVERTISE "$(address_toward "${reached%%$'\n'*}")")}")
+    # The file may be older than a member's settings, so a member takes only those that it lacks.
+    if [ $state = member ] && [ ! -e $joining ]; then
+        for name in $(assignments | cut -d = -f 1); do sed -i "/^$name=/d" "$work/roost.env"; done
+        assignments | sed -E "/$own_settings/d" >>"$work/roost.env"
+    fi
     plan_settings "$own" "$(fact SEEDS)"
     for name in ROOST_LISTEN ROOST_HTTP_LISTEN; do
         port=$(shared $name)
@@ -234,7 +238,7 @@ join_cluster() {
     wait_until_ready 300 || fail "the node has not joined. Check that the others can reach it, and run this command again"
     plan_backup
     if [ "$(assignments | sort)" != "$(settings=$work/final.env assignments | sort)" ]; then
-        install -o roost -g roost /dev/null $joining
+        [ -e $joining ] || require_safe_restart
         use_settings "$work/final.env"
         echo "Joined. Restarting the node with the settings for clients and backups."
         restart_node

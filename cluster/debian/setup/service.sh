@@ -46,10 +46,21 @@ wait_until_ready() {
     fi
 }
 
+# One or two nodes always pause for a restart. More need not, unless another one is down.
+require_safe_restart() {
+    local status
+    systemctl is-active --quiet roost && status=$(node_status) || return 0
+    if [ "$(active_nodes <<<"$status" | wc -l)" -ge 3 ] && [ "$(status_field survives <<<"$status")" = nothing ]; then
+        fail "a restart of this node would stop chat now; see 'roost node status'"
+    fi
+}
+
 restart_node() {
     systemctl restart roost
     wait_until_ready 300 || fail "the node is not ready after its restart"
 }
+
+has_had_account() { [ -e "$(setting ROOST_WORKSPACE_MARKER /var/lib/roost-machine/workspace)" ]; }
 
 # Whether the running node's workspace waits for its first account.
 has_no_account() { [[ $(ask_node /auth/options 2>&1) =~ \"first_account\":\ ?true ]]; }

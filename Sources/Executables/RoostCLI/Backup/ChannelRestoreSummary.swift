@@ -14,7 +14,7 @@ struct ChannelRestoreSummary {
         var lines = [
             "The point \(report.point) has #\(self.original.channel.name), with \(self.contents) to restore.",
             report.exists
-                ? "An earlier run has created its copy, #\(report.name). This run adds only what that lacks."
+                ? "An earlier run has created its copy, #\(report.name). This run only continues it. To start again, delete it first."
                 : "The copy will be the private channel #\(report.name), with you as its only member.",
             "Messages and files that were deleted after that point come back, and later edits are undone.",
         ]

@@ -2,6 +2,7 @@ import ArgumentParser
 import BackupArchive
 import BackupRestore
 import ClusterModel
+import Foundation
 import JSON
 import ObjectProtocol
 import RoostNode
@@ -39,7 +40,7 @@ struct PointTask: Sendable {
     static let partialAdvice: String =
         "'roost backup restore --allow-partial' keeps all that the other shards have at this point, and lists what may be missing"
 
-    /// SIGINT and SIGTERM cancel `work`, so that it can close or remove what it has written.
+    /// SIGINT, SIGTERM and SIGHUP cancel `work`, so that it can close or remove what it has written.
     func run(_ work: @escaping Work) async throws {
         let (time, prefix) = (try self.point.time(), try self.point.clusterPrefix())
         if let time, time > .wallClock {
@@ -47,12 +48,15 @@ struct PointTask: Sendable {
                 "warning: --at is in the future, so the last point up to that time is used. It is now "
                     + "\(CalendarTime(.wallClock).text). Z means UTC; for local time, give an offset such as +01:00")
         }
-        let signals = await UnixSignalsSequence(trapping: .sigterm, .sigint)
+        // Under nohup, a hang-up must stay ignored.
+        let hangUp = signal(SIGHUP, SIG_IGN)
+        defer { signal(SIGHUP, hangUp) }
+        let signals = await UnixSignalsSequence(trapping: [.sigterm, .sigint] + (hangUp == nil ? [.sighup] : []))
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await self.run(at: time, of: prefix, work) }
             tasks.addTask {
                 for await _ in signals {
-                    Roost.complain("interrupted")
+                    ProgressLine.note("roost: interrupted")
                     throw ExitCode(1)
                 }
             }

@@ -35,5 +35,8 @@ enum ProgressLine {
 
     static func warn(_ text: String) { Self.note("roost: warning: \(text)") }
 
-    private static func write(_ text: String) { FileHandle.standardError.write(Data((Self.erase + text).utf8)) }
+    /// A terminal that has hung up must not end the process before it has removed its decrypted files.
+    private static func write(_ text: String) {
+        try? FileHandle.standardError.write(contentsOf: Data((Self.erase + text).utf8))
+    }
 }

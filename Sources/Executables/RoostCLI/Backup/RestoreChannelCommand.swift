@@ -15,7 +15,8 @@ struct RestoreChannelCommand: AsyncParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "restore-channel", abstract: "Copy one channel from a restore point into the running workspace.",
         discussion: """
-            Sign in as for 'roost ctl'. The copy is private, and you are its only member. Without --at, it takes the \
+            Sign in as for 'roost ctl', and with --user if the archive is on a share that refuses root. \
+            The copy is private, and you are its only member. Without --at, it takes the \
             last point before the channel was deleted or its retention was shortened. It shows a preview, and asks \
             before it writes. If it is interrupted, the same command continues it.
             """)
@@ -36,6 +37,7 @@ struct RestoreChannelCommand: AsyncParsableCommand {
         // A saved session or a token file must stay readable.
         if self.ctl.user != nil { try source.becomeNodeUser() }
         var restore = try await self.preview(source, server)
+        ImportCommand.explainInterruption()
         let summary = ChannelRestoreSummary(restore)
         if self.ctl.json { complain(summary.preview) } else { print(summary.preview) }
         guard !self.dryRun else {
@@ -87,12 +89,17 @@ struct RestoreChannelCommand: AsyncParsableCommand {
         var point = found.point
         if self.point.at != nil {
             if let id, let channel = try await Self.read(id, at: point, found) { return channel }
-        } else if let loss = try await audit.lastLoss(of: id, named: name) {
+        } else if case let losses = try await audit.losses(of: id, named: name), let loss = losses.first {
+            ProgressLine.note("Taking the last point before \(CalendarTime(loss.at).text), when \(loss.cause).")
+            for earlier in losses.dropFirst().prefix(3) {
+                ProgressLine.note(
+                    "Earlier, at \(CalendarTime(earlier.at).text), \(earlier.cause). To go back before that, use --at.")
+            }
             // A point may have the loss although its writer's clock showed an earlier time.
             var end = loss.at
             for _ in 0..<5 {
                 point = try await found.cluster.point(at: end.advanced(byMilliseconds: -1))
-                if let channel = try await Self.read(loss.channel, at: point, found, retention: loss.formerRetention) {
+                if let channel = try await Self.read(loss.channel, at: point, found, retention: loss.retention) {
                     return channel
                 }
                 end = point.time
@@ -107,13 +114,13 @@ struct RestoreChannelCommand: AsyncParsableCommand {
         )
     }
 
-    /// Returns nil if the point lacks the channel, or has it with a shorter period than `retention`.
+    /// Returns nil if the point lacks the channel, or if its own period is `retention` already.
     private static func read(
         _ id: ChannelID, at point: RestorePoint, _ found: PointTask.Found, retention: String? = nil
     ) async throws -> SpooledChannel? {
         try await ArchivedShard.read(of: id, at: point, in: found.cluster, progress: found.progress) { shard in
             guard let view = try shard.channel(id), !view.channel.type.isDirectOrGroup else { return nil }
-            if let retention, view.extra.retentionDays ?? .max < UInt32(retention) ?? .max { return nil }
+            if let retention, view.extra.retentionDays == UInt32(retention) { return nil }
             var channel = try SpooledChannel(view, members: shard.members(of: id), at: point.time)
             try shard.messages(of: id) { try channel.append($0, $1) }
             return channel

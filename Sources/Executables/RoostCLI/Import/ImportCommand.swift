@@ -84,7 +84,7 @@ struct ImportCommand: CtlSubcommand {
     }
 
     /// The process still ends by the signal. Every step of an import can be repeated, so nothing needs cleaning up.
-    private static func explainInterruption() {
+    static func explainInterruption() {
         for number in [SIGINT, SIGTERM] {
             signal(number) { number in
                 let text: StaticString =

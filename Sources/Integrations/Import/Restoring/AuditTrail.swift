@@ -6,12 +6,13 @@ import JSON
 
 /// What the running cluster's audit log says has happened since a restore point.
 package struct AuditTrail: Sendable {
-    /// A change that has removed a channel's history.
+    /// A change that may have removed a channel's history.
     package struct Loss: Sendable {
         package let channel: ChannelID
         package let at: Timestamp
-        /// The channel's own period before it was shortened, as the log has it; nil for a deletion.
-        package let formerRetention: String?
+        package let cause: String
+        /// The channel's own period after the change, as the log has it; nil if that did not change.
+        package let retention: String?
     }
 
     private struct Entry: Decodable {
@@ -28,17 +29,51 @@ package struct AuditTrail: Sendable {
 
     package init(_ server: any ImportServer) { self.server = server }
 
-    /// The last deletion or shorter retention of the channel with this id, or of a deleted one with this name.
-    package func lastLoss(of channel: ChannelID?, named folded: String) async throws -> Loss? {
+    /// The deletions and shorter retentions of the channel with this id, and of deleted ones with this name. Newest first.
+    package func losses(of channel: ChannelID?, named folded: String) async throws -> [Loss] {
         let deletions = try await self.entries("channel.delete").filter {
             $0.target == channel?.description || $0.details["name"].map(FoldedName.channel) == folded
         }
-        let shortenings = try await self.entries("channel.retention").filter { entry in
-            func days(_ name: String) -> Int { entry.details[name].flatMap { Int($0) } ?? .max }
-            return entry.target == channel?.description && days("to") < days("from")
+        var losses = deletions.compactMap { entry in
+            ChannelID(entry.target).map {
+                Loss(channel: $0, at: entry.time, cause: "the channel was deleted", retention: nil)
+            }
         }
-        guard let last = (deletions + shortenings).max(by: { $0.number < $1.number }) else { return nil }
-        return ChannelID(last.target).map { Loss(channel: $0, at: last.time, formerRetention: last.details["from"]) }
+        if let channel, !losses.contains(where: { $0.channel == channel }) {
+            losses += try await self.shortenings(of: channel)
+        }
+        losses.sort { $0.at > $1.at }
+        if let copy = losses.first?.channel, copy != channel, losses.count > 1,
+            let restore = try await self.entries("channel.restore").first(where: {
+                $0.details["channel_id"] == copy.description
+            })
+        {
+            throw ImportFailure(
+                "the channel that was deleted last is itself a restored copy; instead of the name, give \(restore.target) for the original, or \(copy) for the copy"
+            )
+        }
+        return losses
+    }
+
+    /// Replays the channel's and the workspace's settings, because the period follows from both.
+    private func shortenings(of channel: ChannelID) async throws -> [Loss] {
+        let own = try await self.entries("channel.retention").filter { $0.target == channel.description }
+        var days: [String: UInt32] = [:]
+        func period() -> UInt32 {
+            var policy = ChannelPolicy()
+            (policy.retentionDaysMin, policy.retentionDaysMax) = (
+                days["retention_days_min.to"], days["retention_days_max.to"]
+            )
+            return policy.bounded(retentionDays: days["to"] ?? days["retention_days.to"]) ?? .max
+        }
+        return try await (own + self.entries("workspace.update")).sorted { $0.number < $1.number }.compactMap { entry in
+            let before = period()
+            for (name, value) in entry.details { days[name] = UInt32(value) }
+            guard period() < before else { return nil }
+            return Loss(
+                channel: channel, at: entry.time, cause: "its retention fell to \(period()) d",
+                retention: entry.details["to"])
+        }
     }
 
     /// For each person whose messages were erased or redacted, the time up to which none may return.

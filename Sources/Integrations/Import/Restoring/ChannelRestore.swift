@@ -14,6 +14,7 @@ package struct ChannelRestore: Sendable {
         package var point: String
         /// An earlier run has created the copy.
         package var exists: Bool = false
+        /// A preview counts what the point has for the copy, and a run what it has added.
         package var messages: Int = 0
         package var files: Int = 0
         /// The messages of erased and redacted people.
@@ -100,8 +101,11 @@ package struct ChannelRestore: Sendable {
 
     private func open(isDryRun: Bool) async throws -> ChannelState {
         let (channel, point) = (self.source.view.channel, self.source.point.milliseconds)
+        // History only grows at its end, so a longer retention needs a new copy.
+        let days = self.report.retentionDays ?? 0
         let request = JSONObject(fields: [
-            "dry_run": isDryRun, "key": "backup/\(channel.id)/\(point)/\(self.deletedCopies)", "type": "private",
+            "dry_run": isDryRun, "key": "backup/\(channel.id)/\(point)/\(self.deletedCopies)/\(days)",
+            "type": "private",
             "name": self.report.name, "topic": channel.topic,
             "created_at": min(channel.createdAt.milliseconds, try self.firstTime()),
             "restored_from": JSONObject(fields: ["channel_id": channel.id.description, "point": point]),
@@ -119,7 +123,9 @@ package struct ChannelRestore: Sendable {
         guard ["created", "exists"].contains(state.status), let id = ChannelID(self.report.id) else {
             throw ImportFailure("somebody else has just taken the name #\(self.report.name)")
         }
+        let total = self.report.messages
         var done = 0
+        (self.report.messages, self.report.files) = (0, 0)
         for page in self.source.pages {
             let (views, files) = try self.source.read(page)
             var (batch, bytes): ([OutgoingMessage], Int) = ([], 0)
@@ -140,7 +146,7 @@ package struct ChannelRestore: Sendable {
             }
             try await self.store(batch, in: id)
             done += views.count
-            progress(min(done, self.report.messages))
+            progress(min(done, total))
         }
         let caller: Account = try await self.server.get("/v1/users/me")
         let owner = JSONObject(fields: ["user_id": caller.id, "owner": true])
@@ -158,7 +164,8 @@ package struct ChannelRestore: Sendable {
         guard !batch.isEmpty else { return }
         let request = JSONWriter.object { $0.objects("messages", batch) { $1.write(to: &$0) } }
         let stored: ChannelImport.Stored = try await self.server.post("channels/\(channel)/messages", request)
-        self.report.messages -= stored.rejected.count + stored.too_old
+        self.report.messages += batch.count { !$0.isDeleted } - stored.rejected.count - stored.expired
+        self.report.files += batch.reduce(0) { $0 + $1.fileIDs.count }
         self.report.errors += stored.rejected.map { "a message was rejected: \($0.detail)" }
         guard stored.too_old > 0 else { return }
         throw ImportFailure("#\(self.report.name) was used before it was complete; delete it first")
@@ -173,7 +180,6 @@ package struct ChannelRestore: Sendable {
             switch try await FileImport.upload(named, bytes, to: channel, at: message.place.at, self.server) {
             case .uploaded(let id): message.fileIDs.append(id)
             case .missing(let cause), .failed(let cause):
-                self.report.files -= 1
                 self.report.errors.append("the file \(file.name) was left out: \(cause.replacing("_", with: " "))")
                 var post = message.part.post
                 post.appendLine(MessagePart.note(for: named))

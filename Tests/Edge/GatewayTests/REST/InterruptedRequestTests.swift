@@ -268,13 +268,16 @@ import UseCases
     func `a sweep deletes the reports that an interrupted erasure has left`(isPerson: Bool) async throws {
         let world = try await Self.world()
         let body = #"{"channel_id":"\#(world.channel)","text":"quoted"}"#
-        let message = try #require(try await world.here.send(.post, "/v1/messages", body, token: world.bob.access).json["id"]?.asString)
-        let report = try await world.here.send(.post, "/v1/messages/\(message)/flag", #"{"reason":"rude"}"#, token: world.ada.access)
+        let message = try #require(
+            try await world.here.send(.post, "/v1/messages", body, token: world.bob.access).json["id"]?.asString)
+        let report = try await world.here.send(
+            .post, "/v1/messages/\(message)/flag", #"{"reason":"rude"}"#, token: world.ada.access)
         world.service.settle()
         let path = "/v1/admin/flags/\(try #require(report.json["id"]?.asString))/resolve"
         _ = try await world.here.send(.post, path, #"{"action":"dismissed"}"#, token: world.ada.access)
         func isQuoted() async throws -> Bool {
-            try await world.here.send(.get, "/v1/admin/flags?state=resolved", nil, token: world.ada.access).text.contains("quoted")
+            try await world.here.send(.get, "/v1/admin/flags?state=resolved", nil, token: world.ada.access).text
+                .contains("quoted")
         }
         let actions = ChatActions(world.service) { world.service.now }
         let swept = try await actions.sweepReports(after: nil)
