@@ -72,12 +72,13 @@ def wait_until_files_are_read(person: Person) -> None:
 
 
 def first_hits(person: Person, text: str, view: str) -> list[str]:
-    kind, more = ("file", {}) if view == FILES_TAB else ("message", {"sort": view})
+    kind, more = ("file", {}) if view == FILES_TAB else ("message", {"sort": view, "exact_matches": "true"})
     more["fallback"] = "prefix"
     ids: list[str] = []
     for _ in range(PAGES_MAX):
         page = person.get(f"/v1/search/{kind}s", params={"q": text, "limit": FIRST, **more}).raise_for_status().json()
-        ids += [item[kind]["id"] for item in page["items"]]
+        # The page shows exact matches first, and not again below.
+        ids = list(dict.fromkeys(ids + [item[kind]["id"] for item in page.get("exact_matches", []) + page["items"]]))
         if len(ids) >= FIRST or not page["next_cursor"]:
             return ids[:FIRST]
         more["cursor"] = page["next_cursor"]

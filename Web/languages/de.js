@@ -255,6 +255,8 @@ export default {
       archive: "Archive",
     },
     earlier: (query) => `Frühere Ergebnisse für „${query}“`,
+    exactMatches: "Genaue Treffer",
+    otherResults: "Weitere Ergebnisse",
     byPrefix: "Keine genauen Treffer. Diese Ergebnisse enthalten deine Eingabe als Teil eines Wortes.",
     asText: (word) => `„${word}“ ist kein Filter und wurde als Text gesucht.`,
     commonName: (word) =>
@@ -268,7 +270,7 @@ export default {
       to: "Direktnachrichten an eine Person",
       mentions: "Erwähnt eine Person",
       has: "Mit Link, Datei oder Reaktion",
-      is: "In Threads, direkt oder gespeichert",
+      is: "In Threads, direkt, gespeichert oder von Bots",
       type: "Mit einem Dateityp",
       on: "An einem Tag",
       during: "An einem Tag oder im Zeitraum",
@@ -285,6 +287,8 @@ export default {
       thread: "In einem Thread",
       dm: "Direktnachrichten",
       saved: "Gespeichert",
+      bot: "Von Bots und Webhooks",
+      noBot: "Bots und Webhooks ausschließen",
     },
     periods: {
       today: "Heute",

@@ -157,6 +157,8 @@ export default {
       archive: "Archives",
     },
     earlier: (query) => `Earlier results for “${query}”`,
+    exactMatches: "Exact matches",
+    otherResults: "Other results",
     byPrefix: "No exact matches. These results have what you typed as part of a word.",
     asText: (word) => `“${word}” is not a filter, so it was searched for as text.`,
     commonName: (word) =>
@@ -170,7 +172,7 @@ export default {
       to: "Direct messages to a person",
       mentions: "Mentioning a person",
       has: "With a link, file or reaction",
-      is: "In threads, direct or saved",
+      is: "In threads, direct, saved or from bots",
       type: "With a type of file",
       on: "On a day",
       during: "On a day or in a period",
@@ -187,6 +189,8 @@ export default {
       thread: "In a thread",
       dm: "Direct messages",
       saved: "Saved",
+      bot: "From bots and webhooks",
+      noBot: "Exclude bots and webhooks",
     },
     periods: {
       today: "Today",

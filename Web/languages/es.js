@@ -272,6 +272,8 @@ const phrases = {
       archive: "Archivos comprimidos",
     },
     earlier: (query) => `Resultados anteriores para “${query}”`,
+    exactMatches: "Coincidencias exactas",
+    otherResults: "Otros resultados",
     byPrefix: "No hay coincidencias exactas. Estos resultados tienen lo que escribiste como parte de una palabra.",
     asText: (word) => `“${word}” no es un filtro, así que se buscó como texto.`,
     commonName: (word) =>
@@ -285,7 +287,7 @@ const phrases = {
       to: "Mensajes directos a una persona",
       mentions: "Que mencionan a una persona",
       has: "Con enlace, archivo o reacción",
-      is: "En hilos, directos o guardados",
+      is: "En hilos, directos, guardados o de bots",
       type: "Con un tipo de archivo",
       on: "En un día",
       during: "En un día o un periodo",
@@ -302,6 +304,8 @@ const phrases = {
       thread: "En un hilo",
       dm: "Mensajes directos",
       saved: "Guardados",
+      bot: "De bots y webhooks",
+      noBot: "Excluir bots y webhooks",
     },
     periods: {
       today: "Hoy",

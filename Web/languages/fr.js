@@ -278,6 +278,8 @@ const phrases = {
       archive: "Archives",
     },
     earlier: (query) => `Résultats précédents pour « ${query} »`,
+    exactMatches: "Correspondances exactes",
+    otherResults: "Autres résultats",
     byPrefix: "Aucune correspondance exacte. Ces résultats contiennent votre saisie à l’intérieur d’un mot.",
     asText: (word) => `« ${word} » n’est pas un filtre et a donc été recherché comme texte.`,
     commonName: (word) =>
@@ -291,7 +293,7 @@ const phrases = {
       to: "Messages directs à une personne",
       mentions: "Mentionnant une personne",
       has: "Avec un lien, un fichier ou une réaction",
-      is: "Dans un fil, directs ou enregistrés",
+      is: "Dans un fil, directs, enregistrés ou de bots",
       type: "Avec un type de fichier",
       on: "Un jour donné",
       during: "Un jour ou une période",
@@ -308,6 +310,8 @@ const phrases = {
       thread: "Dans un fil",
       dm: "Messages directs",
       saved: "Enregistrés",
+      bot: "De bots et de webhooks",
+      noBot: "Exclure les bots et les webhooks",
     },
     periods: {
       today: "Aujourd’hui",

@@ -244,6 +244,8 @@ export default {
       archive: "圧縮ファイル",
     },
     earlier: (query) => `「${query}」の前回の結果`,
+    exactMatches: "完全一致",
+    otherResults: "その他の結果",
     byPrefix: "完全に一致する結果はありません。入力した文字を単語の一部に含む結果を表示しています。",
     asText: (word) => `「${word}」はフィルターではないため、テキストとして検索しました。`,
     commonName: (word) =>
@@ -257,7 +259,7 @@ export default {
       to: "ダイレクトメッセージの宛先",
       mentions: "メンションされた人",
       has: "リンク、ファイル、リアクションを含む",
-      is: "スレッド、ダイレクト、保存済み",
+      is: "スレッド、ダイレクト、保存済み、ボット",
       type: "ファイルの種類を指定",
       on: "指定した日",
       during: "指定した日または期間",
@@ -274,6 +276,8 @@ export default {
       thread: "スレッド内",
       dm: "ダイレクトメッセージ",
       saved: "保存済み",
+      bot: "ボットと Webhook から",
+      noBot: "ボットと Webhook を除外",
     },
     periods: {
       today: "今日",

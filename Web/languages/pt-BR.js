@@ -268,6 +268,8 @@ const phrases = {
       archive: "Arquivos compactados",
     },
     earlier: (query) => `Resultados anteriores para “${query}”`,
+    exactMatches: "Correspondências exatas",
+    otherResults: "Outros resultados",
     byPrefix: "Não há correspondências exatas. Estes resultados têm o que você digitou como parte de uma palavra.",
     asText: (word) => `“${word}” não é um filtro, por isso foi pesquisado como texto.`,
     commonName: (word) =>
@@ -281,7 +283,7 @@ const phrases = {
       to: "Mensagens diretas para uma pessoa",
       mentions: "Que mencionam uma pessoa",
       has: "Com link, arquivo ou reação",
-      is: "Em tópicos, diretas ou salvas",
+      is: "Em tópicos, diretas, salvas ou de bots",
       type: "Com um tipo de arquivo",
       on: "Em um dia",
       during: "Em um dia ou período",
@@ -298,6 +300,8 @@ const phrases = {
       thread: "Em um tópico",
       dm: "Mensagens diretas",
       saved: "Salvas",
+      bot: "De bots e webhooks",
+      noBot: "Excluir bots e webhooks",
     },
     periods: {
       today: "Hoje",

@@ -75,13 +75,21 @@ extension ShardReplica {
     private func serve(_ search: ShardSearch, _ read: PendingRead) {
         var search = search
         search.step = read.search?.step ?? .everything
-        let request = search
+        let asked = search
+        let bots: SearchedBots?
+        if search.request.filters.isByBot == nil {
+            bots = nil
+        } else {
+            guard let directory = self.host.directoryMachine else { return read.complete(.unavailable) }
+            bots = SearchedBots(of: search, in: self.machine, directory: directory)
+        }
         let ticket: SearchTicket? = read.search?.ticket
         self.whenProjected(self.historyIndex, orElse: { read.complete(.notLeader(nil)) }) { [self] in
             let projection = self.projection
             self.host.search(
                 in: self, ticket,
                 {
+                    let request: ShardSearch = bots?.narrowing(asked) ?? asked
                     guard request.step == .positions else { return .answer(try projection.answer(.search(request))) }
                     var rest: SearchRequest = request.request
                     if let oldest = ticket?.oldest { rest.narrow(from: oldest) }

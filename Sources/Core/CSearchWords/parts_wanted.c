@@ -1,6 +1,7 @@
 #include "search_parts.h"
 
 #include "letters.h"
+#include "punctuation.h"
 
 #include <string.h>
 
@@ -240,5 +241,5 @@ int search_parts_wanted(const char *text, int bytes, void *context, search_words
     } else if (wanted.count > 1 && wanted.count <= joined_max) {
         give_joined(&wanted, bytes);
     }
-    return wanted.code;
+    return wanted.code != 0 ? wanted.code : punctuation_readings(text, bytes, context, take);
 }

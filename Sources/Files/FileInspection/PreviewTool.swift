@@ -15,8 +15,7 @@ package struct PreviewTool: Sendable {
     /// As `missing`, but without libzip, which `roost ctl` needs too.
     package static var missingForSearch: [PreviewTool] {
         [
-            PreviewTool(package: "libexpat1", purpose: "office files") { OfficeFile.hasXMLLibrary },
-            PreviewTool(package: "libuchardet0", purpose: "some legacy encodings") { Uchardet() != nil },
+            PreviewTool(package: "libexpat1", purpose: "office files") { OfficeFile.hasXMLLibrary }
         ].filter { !$0.isInstalled() }
     }
 

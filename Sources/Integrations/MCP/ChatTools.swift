@@ -146,17 +146,25 @@ package struct ChatTools: Sendable {
         let found = try await self.lookups.search(text, UInt32(Tool.limitDefault))
         var notes = text.filtersAsText.map { "'\($0)' is not a filter. It was searched for as text." }
         notes += found.commonNames.map { "Too many people are called '\($0)' to match mentions. Use mentions:@user." }
-        if found.isByPrefix { notes.append("These messages only have words that begin with yours, or contain them.") }
+        let exact: [SearchHit] = found.exact.hits.map(\.hit)
+        let hits = exact + found.hits.filter { hit in !exact.contains { $0.message.id == hit.message.id } }
+        if !exact.isEmpty {
+            let first: String =
+                exact.count == 1 ? "message is an exact match" : "\(exact.count) messages are exact matches"
+            notes.append("The first \(first). Any others follow, the newest first.")
+        } else if found.isByPrefix {
+            notes.append("These messages only have words that begin with yours, or contain them.")
+        }
         if let time = found.searchedBackTo.map({ CalendarTime($0).text }) {
             notes.append("Searched back to \(time). For older messages, search again and add before:\(time)")
         }
-        guard !found.hits.isEmpty else {
+        guard !hits.isEmpty else {
             notes.append(found.searchedBackTo == nil ? "No messages found." : "No messages found so far.")
             return notes.joined(separator: "\n")
         }
-        let ids = Array(Set(found.hits.map(\.message.id.channel)))
+        let ids = Array(Set(hits.map(\.message.id.channel)))
         let channels = try await self.actions.channels(ids, viewer: self.actor, .linearizable).map(\.channel)
-        let lines = found.hits.map { hit in
+        let lines = hits.map { hit in
             self.lines.message(hit.message, in: channels.first { $0.id == hit.message.id.channel }, matches: hit.files)
         }
         return (notes + lines).joined(separator: "\n")

@@ -49,7 +49,7 @@ enum Tool: String, CaseIterable, Sendable {
             "Read the latest messages of a channel, or of one of its threads, oldest first. \(format)"
         case .searchMessages:
             "Search the messages that you can read, and the text files and PDFs that they carry. "
-                + "Returns the newest \(Self.limitDefault) matches. \(format)"
+                + "Returns up to three exact matches, and the newest \(Self.limitDefault) matches. \(format)"
         case .postMessage: "Post a message in a channel or to a person, or reply in a thread. Returns the message's id."
         }
     }
@@ -72,7 +72,7 @@ enum Tool: String, CaseIterable, Sendable {
                     name: "query",
                     description: "Words that must all occur. Also takes \"a phrase\", -excluded, and the filters "
                         + "from:@user, to:@user, with:@user, mentions:@user, in:#channel, has:link|file|image|pin|reaction, "
-                        + "is:thread|dm|saved, and before:, after: or on: with YYYY-MM-DD, yesterday or a month. "
+                        + "is:thread|dm|saved|bot, and before:, after: or on: with YYYY-MM-DD, yesterday or a month. "
                         + "A dash negates a filter, as in -from:@user.",
                     isRequired: true)
             ]

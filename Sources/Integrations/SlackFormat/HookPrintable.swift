@@ -4,7 +4,7 @@ extension JSONValue {
     /// The same without what no reader sees: colour codes of terminals and other control characters in its texts.
     ///
     /// Line ends and tabs stay.
-    var printable: JSONValue {
+    package var printable: JSONValue {
         switch self {
         case .null, .bool, .integer, .number: self
         case .string(let text): .string(Self.streamSafe(Self.printable(text)))

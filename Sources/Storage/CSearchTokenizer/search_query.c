@@ -26,6 +26,8 @@ typedef struct Node {
     int is_exact;
     /// See `search_query_attached`.
     int is_attached;
+    /// Of a phrase: one of its words is in no older message, so the others need not be read.
+    int is_spent;
     /// Of a term or a phrase, in the message that matched last.
     Positions positions;
     Stream *stream;
@@ -192,6 +194,12 @@ void search_query_words(search_query *query, enum search_words_kind kind, const 
     if (may_be_option && is_excluded) add_phrase(query, node, text, bytes, search_words_option, 1);
 }
 
+void search_query_or_phrase(search_query *query, const char *text, int bytes) {
+    Node *any = query->root.last;
+    if (query->code == SQLITE_OK && (any == NULL || any->wanted < 0)) query->code = SQLITE_MISUSE;
+    add_phrase(query, any, text, bytes, search_words_exact, 0);
+}
+
 void search_query_attached(search_query *query) {
     if (query->code == SQLITE_OK && query->root.last != NULL) query->root.last->is_attached = 1;
 }
@@ -227,6 +235,7 @@ static long long bound(search_query *query, Node *node, long long id) {
         if (query->code == SQLITE_OK) query->code = search_stream_seek(node->stream, &query->reader, id);
         return query->code == SQLITE_OK ? node->stream->id : -1;
     }
+    if (node->is_spent) return -1;
     long long found = -1;
     for (Node *child = node->first; child != NULL && id >= 0; child = child->next) {
         if (node->kind == node_any) {
@@ -238,6 +247,7 @@ static long long bound(search_query *query, Node *node, long long id) {
             found = id = bound(query, child, id);
         }
     }
+    node->is_spent = node->kind == node_phrase && found < 0;
     return found;
 }
 
@@ -288,6 +298,7 @@ static int is_in_attached(search_query *query, Node *node, long long id) {
 
 static int matches(search_query *query, Node *node, long long id) {
     if (node->kind == node_term) return bound(query, node, id) == id;
+    if (node->is_spent) return 0;
     for (Node *child = node->first; child != NULL; child = child->next) {
         int holds = matches(query, child, id) != child->is_excluded;
         if (holds && node->is_attached && child->wanted >= 0) holds = is_in_attached(query, child, id);

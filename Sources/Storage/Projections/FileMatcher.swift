@@ -12,15 +12,19 @@ struct FileMatcher {
     private static let bytesBefore = 60
     private static let bytesAfter = 160
 
+    private typealias Term = (readings: TermReadings, marks: SearchMarks)
+
     /// The longest first, as the likeliest to be rare.
-    private let terms: [SearchMarks]
+    private let terms: [Term]
+    private var passages: FilePassages = FilePassages()
     private var bytesLeft: Int
     /// Takes over in a search for files.
     private var verifier: FileVerifier?
 
     init(_ request: SearchRequest, bytesMax: Int = Self.bytesMax) {
-        let wanted = request.terms.filter { !$0.isExcluded }
-        self.terms = wanted.sorted { $0.words.text.utf8.count > $1.words.text.utf8.count }.map { SearchMarks([$0]) }
+        let wanted = TermReadings.all(of: request.terms).filter { !$0.term.isExcluded }
+        self.terms = wanted.sorted { $0.term.words.text.utf8.count > $1.term.words.text.utf8.count }
+            .map { ($0, SearchMarks(readings: [$0])) }
         self.bytesLeft = bytesMax
         self.verifier = request.filters.isForFiles ? FileVerifier(request) : nil
     }
@@ -29,14 +33,14 @@ struct FileMatcher {
     mutating func matches(in message: MessageView, _ db: Database) throws -> [FileMatch] {
         if let found = try self.verifier?.matches(in: message, db) { return found }
         guard !self.terms.isEmpty, !message.content.files.isEmpty else { return [] }
-        let lacking = self.terms.filter { $0.ranges(in: message.content.text).isEmpty }
+        let lacking = self.terms.filter { $0.marks.ranges(in: message.content.text).isEmpty }
         let inside = try self.matches(inside: message, lacking: lacking, db)
         guard inside.isEmpty else { return inside }
-        return message.content.files.filter { file in lacking.contains { !$0.ranges(in: file.name).isEmpty } }
+        return message.content.files.filter { file in lacking.contains { !$0.marks.ranges(in: file.name).isEmpty } }
             .map { FileMatch(file: $0.id, excerpt: $0.name) }
     }
 
-    private mutating func matches(inside message: MessageView, lacking: [SearchMarks], _ db: Database) throws
+    private mutating func matches(inside message: MessageView, lacking: [Term], _ db: Database) throws
         -> [FileMatch]
     {
         guard self.bytesLeft > 0 else {
@@ -44,11 +48,12 @@ struct FileMatcher {
                 ? [] : try FileTexts.files(of: message.id, db).map { FileMatch(file: $0, excerpt: "") }
         }
         let texts = try FileTexts.read(of: message.id, db)
-        for term in lacking.isEmpty ? self.terms : lacking {
+        let wanted: [Term] = lacking.isEmpty ? self.terms : lacking
+        for term in wanted {
             var found: [FileMatch] = []
             for (file, text) in texts {
                 if self.bytesLeft > 0 {
-                    if let excerpt = self.excerpt(term, in: text) {
+                    if let excerpt = self.excerpt(term.marks, among: wanted, in: text) {
                         found.append(FileMatch(file: file, excerpt: excerpt))
                     }
                 } else if !lacking.isEmpty {
@@ -60,13 +65,13 @@ struct FileMatcher {
         return []
     }
 
-    private mutating func excerpt(_ term: SearchMarks, in text: String) -> String? {
+    private mutating func excerpt(_ term: SearchMarks, among wanted: [Term], in text: String) -> String? {
         let bytes = Array(text.utf8)
         let head = bytes.count > Self.headBytes ? bytes.prefix(Self.headBytes).lastIndex(of: Self.space) : nil
         for end in [head, bytes.count].compactMap(\.self) {
             self.bytesLeft -= end
             guard let match = term.ranges(in: String(decoding: bytes[..<end], as: UTF8.self)).first else { continue }
-            return Self.excerpt(around: match, in: bytes)
+            return self.passages.excerpt(of: SearchMarks(readings: wanted.map(\.readings)), in: bytes, from: match)
         }
         return nil
     }

@@ -89,13 +89,15 @@ extension ValueGenerator {
         excluded.excludedReactions = ["b"]
         var request = SearchRequest(terms: [], channels: [], limit: 1)
         request.budget = 300
+        var (bots, people) = (SearchFilters(), SearchFilters())
+        (bots.isByBot, people.isByBot) = (true, false)
         var files = SearchFilters()
         (files.types, files.excludedTypes, files.isForFiles, files.ignoresFileTexts) = (["a"], ["b"], true, true)
         let undecided = FileMatch(file: FileID(high: 0, low: 0), excerpt: "a", isUndecided: true)
         return [Sample("reactions", wanted), Sample("excludedReactions", excluded), Sample("isUndecided", undecided)]
             + [Sample("part", SearchWords.part("a"))]
             + ["types", "excludedTypes", "isForFiles", "ignoresFileTexts"].map { (name: String) in Sample(name, files) }
-            + [Sample("budget", request)]
+            + [Sample("budget", request), Sample("wantsBots", bots), Sample("excludesBots", people)]
     }
 
     /// Depends only on the name and on this generator's seed.

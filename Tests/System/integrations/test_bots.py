@@ -124,6 +124,20 @@ def test_slacks_client_gets_slacks_words(cluster, owner):
     assert refused(client.chat_postMessage, channel=room["id"], text="a") == "is_archived"
 
 
+def test_the_title_of_a_file_is_a_line_of_its_message(owner):
+    client, room = slack(make(owner)), owner.channel()["id"]
+    client.files_upload_v2(channel=room, content="a", title="Weekly sales")
+    titles = ["a.csv", "a", f"*Q3*\n<!channel> @{owner.name}"]
+    client.files_upload_v2(channel=room, initial_comment="Done",
+                           file_uploads=[{"content": "a", "filename": "a.csv", "title": title} for title in titles])
+    first, second = owner.history(room)
+    assert first["text"] == "Weekly sales"
+    assert second["text"].replace("\\", "") == f"Done\n*Q3* <!channel> @{owner.name}" and "\\*Q3" in second["text"]
+    assert second["parsed"]["mentions"] == []
+    [hit] = owner.get("/v1/search/messages", params={"q": "weekly", "channel_id": room}).json()["items"]
+    assert hit["message"]["id"] == first["id"]
+
+
 def test_slacks_client_sends_files(cluster, owner):
     bot = make(owner)
     log, picture = os.urandom(9_000_000), b"what it said"

@@ -3,10 +3,12 @@
 import json
 import os
 import subprocess
+import sys
 from urllib.parse import urlsplit
 
 import pytest
 from roostkit import cleartext
+from roostkit.bots import make
 from roostkit.manual import FENCE
 from roostkit.nodes import ROOT, Cluster
 from roostkit.oauth import CLIENTS, GRANTS, allow_clients, answer_of
@@ -32,7 +34,7 @@ def admin(receiver):
 
 @pytest.fixture(scope="module")
 def channel(admin):
-    return ok(admin.post("/v1/channels", {"name": "first-steps", "type": "public"}))["id"]
+    return ok(admin.post("/v1/channels", {"name": "general", "type": "public"}))["id"]
 
 
 def blocks(page, language):
@@ -83,3 +85,19 @@ def test_the_oauth_flow_ends_with_tokens(admin):
     tokens = json.loads(shell(admin, exchange, client=client, code=code, verifier=verifier, redirect=redirect))
     assert tokens["scope"] == "read write"
     assert tokens.keys() == json.loads(blocks("oauth.md", "text")[0]).keys()
+
+
+def test_the_first_steps_work_twice_with_a_bots_token_and_show_their_errors(admin, channel):
+    steps, token = blocks("README.md", "sh")[1:4], make(admin).token
+    for _ in range(2):
+        assert shell(admin, "".join(steps), token=token) == "".join(blocks("README.md", "text")[:2])
+    for step in steps:
+        with pytest.raises(AssertionError, match='"status":401'):
+            shell(admin, step, token="wrong", channel=channel)
+
+
+def test_the_example_bot_says_that_its_token_is_wrong(admin):
+    environment = {**os.environ, "no_proxy": "*", "ROOST": admin.node.http, "TOKEN": "bot_wrong"}
+    command = [sys.executable, "-c", blocks("bots.md", "python")[0]]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=30)
+    assert done.returncode == 1 and "The token is not valid" in done.stderr

@@ -203,7 +203,7 @@ def test_a_token_for_mcp_works_nowhere_else(ada, app):
     base = ada.node.http
     holder = app.connect(ada, resource=base + "/mcp")
     assert error_of(app.refresh(holder, resource=base)) == (400, "invalid_target")
-    assert error_of(app.refresh(holder, scope="read write")) == (400, "invalid_scope")
+    assert error_of(app.refresh(holder, scope="write")) == (400, "invalid_scope")
     for each in (holder, holder_of(ada, app.refresh(holder))):
         assert works(each) and each.get("/v1/users/me").status_code == 401
     with connect(ada.node.ws, proxy=None) as socket, pytest.raises(ConnectionClosed):
@@ -261,7 +261,6 @@ def test_a_bad_request_is_shown_and_never_redirected(ada, app):
         {"code_challenge": None},
         {"code_challenge_method": "plain"},
         {"response_type": "token"},
-        {"scope": "read manage"},
         {"resource": "https://elsewhere.example/mcp"},
     ]
     for query in [*(app.query(**change) for change in changes), app.query() + "&scope=write", "a=%zz"]:
@@ -376,6 +375,33 @@ def test_authlib_is_a_confidential_client(boss, ada):
     until(lambda: session.get(me).status_code == 401)
     with pytest.raises(OAuthError, match="invalid_grant"):
         session.refresh_token(endpoints["token_endpoint"])
+
+
+def test_authlib_goes_on_reading_when_the_person_withholds_write(boss, ada):
+    app, endpoints = App.created(boss, "Digest", confidential=True), ok(boss.get(METADATA))
+    asked = "read write"
+    session = OAuth2Session(app.id, app.secret, scope=asked, redirect_uri=CALLBACK, code_challenge_method="S256")
+    session.trust_env = False
+    url, state = session.create_authorization_url(endpoints["authorization_endpoint"], code_verifier=app.verifier)
+    back = ok(ada.post(GRANTS, {"query": urlencode({**answer_of(url), "scope": "read"}), "allow": True}))["url"]
+    session.fetch_token(
+        endpoints["token_endpoint"], authorization_response=back, state=state, code_verifier=app.verifier
+    )
+    messages, place = ada.node.http + "/v1/messages", {"channel_id": ada.channel()["id"]}
+    for _ in range(2):
+        assert session.refresh_token(endpoints["token_endpoint"])["scope"] == "read"
+        assert session.get(messages, params=place).status_code == 200
+        assert session.post(messages, json={**place, "text": "a"}).status_code == 403
+
+
+@pytest.mark.parametrize(
+    ("asked", "issued"),
+    [("read write openid", "read write"), ("read manage", "read"), ("openid profile", "read"), ("WRITE admin", "read")],
+)
+def test_unknown_scopes_are_ignored_and_never_yield_write(ada, app, asked, issued):
+    assert app.connect(ada, scope=asked).grant["scope"] == issued
+    assert ok(app.refresh(app.connect(ada, scope="read write"), scope=asked))["scope"] == issued
+    assert ok(app.refresh(app.connect(ada, scope="read"), scope=asked))["scope"] == "read"
 
 
 @pytest.mark.long

@@ -79,5 +79,5 @@ def test_search_finds_all_controls_and_no_less_than_the_previous_release() -> No
     now, before = by_kind(results), json.loads(RECORDED.read_text())
     assert [now["exact"][order] for order in ORDERS] == [now["exact"]["queries"]] * len(ORDERS)
     worse = {(kind, order) for kind in KINDS for order in ORDERS if now[kind][order] < before[kind][order]}
-    # Parts of words always match, so newer, longer words come first by time. Relevance must still find these.
-    assert worse - {("crowded", "newest"), ("lookalike", "newest")} == set(), "bench/recall.py --misses lists them"
+    assert worse == set(), "bench/recall.py --misses lists them"
+    assert now["crowded"]["newest"] + now["lookalike"]["newest"] >= 16

@@ -6,6 +6,7 @@ import subprocess
 from roostkit import cleartext
 from roostkit.manual import FENCE, anchors, prose
 from roostkit.nodes import ROOT, binary
+from roostkit.rest import Person
 
 PAGES = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("[A-Za-z]*/README.md")})
 
@@ -118,7 +119,8 @@ def shell_blocks(name):
 
 def test_the_first_examples_of_the_api_pages_run(alone, tmp_path):
     account = {"username": "grace", "password": 'a "long" passphrase'}
-    cleartext.request("POST", f"{alone.http}/auth/register", json=account).raise_for_status()
+    grace = Person(alone, cleartext.post(f"{alone.http}/auth/register", json=account).raise_for_status().json())
+    grace.channel("general")
     (tmp_path / "plan.pdf").write_bytes(b"%PDF-1.4\n")
     script = "\n".join([
         "set -euo pipefail",

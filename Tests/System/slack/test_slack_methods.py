@@ -360,6 +360,13 @@ def test_scheduled_messages(app, room):
     assert refused(app.chat_scheduleMessage, channel=room, text="a", post_at=later * 2) == "time_too_far"
 
 
+def test_a_files_title_is_shown_below_blocks(app, room):
+    blocks = [{"type": "section", "text": {"type": "mrkdwn", "text": "The figures"}}]
+    app.files_upload_v2(channel=room, content="a", title="Weekly sales", blocks=blocks)
+    [message] = app.conversations_history(channel=room)["messages"]
+    assert [block["text"]["text"] for block in message["blocks"]] == ["The figures", "Weekly sales"]
+
+
 def test_files(team, app, room):
     sent = app.files_upload_v2(channel=room, content="a,b\n", filename="report.csv", initial_comment="Weekly")["file"]
     [message] = app.conversations_history(channel=room)["messages"]

@@ -3,6 +3,7 @@
 import pytest
 from selenium.webdriver.common.keys import Keys
 
+from roostkit.bots import make
 from roostkit.desk import reload, wait_for_index
 from roostkit.gestures import control
 from roostkit.inbox import counts, reply
@@ -58,6 +59,32 @@ def test_a_search_from_its_shortcut_to_the_message(scene):
     search(page, "econn")
     page.sees("No exact matches", ".search-notes")
     page.sees("ECONNRESET", ".results mark")
+
+
+def test_what_was_typed_comes_first_and_shows_why(scene):
+    page, ada, ben, room = scene
+    ben.say(room, "which port?")
+    ben.say(room, "The package is old. " + "Some output follows. " * 30 + "Error: package could not be loaded")
+    bot = make(ben)
+    bot.post(f"/v1/channels/{room}/join").raise_for_status()
+    for _ in range(5):
+        bot.say(room, "ask support")
+    wait_for_index(page, ada)
+    page.go("#/search")
+    search(page, "port")
+    page.until(lambda: hits(page) == ["which port?"] + ["ask support"] * 5)
+    page.sees("Exact matches", ".exact-matches h2")
+    page.sees("6 results", ".result-count")
+    page.type(Keys.ARROW_DOWN)
+    page.find(".exact-matches a:focus")
+    page.type(Keys.ARROW_DOWN)
+    page.sees("ask support", ".results a:focus")
+
+    page.click("Add filter")
+    page.find("[role=menuitem]", "Exclude bots").click()
+    page.until(lambda: hits(page) == ["which port?"] and not page.all(".exact-matches h2"))
+    search(page, "Error: package could not be loaded")
+    page.until(lambda: "Error: package could not be loaded" in hits(page)[0][:80])
 
 
 @pytest.mark.long

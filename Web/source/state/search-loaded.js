@@ -42,8 +42,20 @@ export function searchLoaded(query, isForFiles, channelId) {
     .sort((one, other) => other.created_at.localeCompare(one.created_at))
   if (isForFiles) return messages.flatMap(filesOf).filter(({ file }) => isInName(fold(file.name)))
   const wanted = words.filter(({ isExcluded }) => !isExcluded).map(({ pattern }) => pattern)
+  const line = words.filter(({ isExcluded }) => !isExcluded).map(({ value }) => value).join(" ")
   return messages.filter((message) => hasWords(fold(shownText(message))))
-    .map((message) => ({ message, matches: places(message.text ?? "", wanted) }))
+    .map((message) => hitOf(message, wanted, line))
+}
+
+/**
+ * The excerpt begins at the query's words in their order, if the text has them so.
+ * @type {(message: Message, words: RegExp[], line: string) => object}
+ */
+function hitOf(message, words, line) {
+  const matches = places(message.text ?? "", words)
+  const [typed] = line ? places(message.text ?? "", [patternOf(line, true)]) : []
+  const best = matches.findIndex(({ offset }) => offset === typed?.offset)
+  return { message, matches, ...(best > 0 && { best_match: best }) }
 }
 
 /** @param {Message} message */
@@ -106,6 +118,7 @@ const features = {
   "is:pinned": ({ pinned_at }) => Boolean(pinned_at),
   "is:thread": ({ thread_id, reply_count }) => Boolean(thread_id || reply_count),
   "is:dm": ({ channel_id }) => channels.get(channel_id).isDirect,
+  "is:bot": ({ is_bot }) => Boolean(is_bot),
   "is:saved": ({ id }) => saved.ids.has(id),
 }
 

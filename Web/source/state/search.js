@@ -18,6 +18,8 @@ const emptyPagesMax = 4
 export class Search {
   /** @type {any[]} */
   hits = []
+  /** How many of the first hits are exact matches that stand above the newest ones. */
+  exactCount = 0
   /** Whether unavailable channels were left out. */
   isPartial = false
   /** Whether no hit so far has the words themselves. */
@@ -92,7 +94,7 @@ export class Search {
       limit: pageSize,
       short_pages: true,
       fallback: "prefix",
-      ...(kind === "messages" && { sort }),
+      ...(kind === "messages" && { sort, exact_matches: true }),
       ...(channelId && { channel_id: channelId }),
       ...(hasDate && { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone }),
       ...(this.#cursor && { cursor: this.#cursor }),
@@ -102,12 +104,16 @@ export class Search {
       throw new Problem({ code: "unsupported_version", reason: undefined, detail: "" })
     }
     /** @type {any[]} */
-    const items = page.items
+    const exact = page.exact_matches ?? []
+    const above = [...exact, ...this.hits.slice(0, this.exactCount)].map(({ message }) => message.id)
+    const items = [...exact, ...page.items.filter((/** @type {any} */ hit) => !above.includes(hit.message?.id))]
     await people.know(items.flatMap(({ message, file }) => peopleIn(message ?? file)))
+    this.exactCount += exact.length
     this.#cursor = page.next_cursor
     this.searchedBackTo = page.searched_back_to ?? null
     this.isPartial ||= page.complete === false
     if (items.length) this.isByPrefix = Boolean(page.matched_prefixes) && (this.isByPrefix || !this.hits.length)
+    if (exact.length) this.isByPrefix = false
     this.isByNameOnly ||= Boolean(page.names_only)
     this.searchedAsText = page.searched_as_text ?? []
     this.commonNames = page.common_names ?? []

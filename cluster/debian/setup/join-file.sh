@@ -74,7 +74,7 @@ write_join_file() {
     read_join_arguments "$@"
     [ -d "${file%/*}/" ] || fail "${file%/*} does not exist" 2
     [ ! -e "$file" ] || tar -tzf "$file" facts >/dev/null 2>&1 || fail "$file exists, and is not a join file" 2
-    systemctl is-active --quiet roost && wait_until_ready 60 || fail "run this command on a node that is running and ready"
+    { systemctl is-active --quiet roost && wait_until_ready 60; } || fail "run this command on a node that is running and ready"
     open_peer_port
     for _ in {1..30}; do
         status=$(node_status) || fail "$status"

@@ -52,7 +52,7 @@ check_workspace() {
     else
         ! has_had_account || refuse "this machine has had a workspace with accounts. $advice"
         systemctl start roost
-        wait_until_ready 60 && has_no_account || refuse "$data holds a workspace that may have accounts. $advice"
+        { wait_until_ready 60 && has_no_account; } || refuse "$data holds a workspace that may have accounts. $advice"
         state=empty
     fi
 }
@@ -215,7 +215,7 @@ join_cluster() {
     check_clock "${reached%%$'\n'*}"
     own=$(peer_settings "${address:-$(setting ROOST_PEER_ADVERTISE "$(address_toward "${reached%%$'\n'*}")")}")
     # The file may be older than a member's settings, so a member takes only those that it lacks.
-    if [ $state = member ] && [ ! -e $joining ]; then
+    if [ "$state" = member ] && [ ! -e $joining ]; then
         for name in $(assignments | cut -d = -f 1); do sed -i "/^$name=/d" "$work/roost.env"; done
         assignments | sed -E "/$own_settings/d" >>"$work/roost.env"
     fi
@@ -226,10 +226,10 @@ join_cluster() {
     done
     install_files
 
-    if [ $state != member ] || [ -e $joining ]; then
+    if [ "$state" != member ] || [ -e $joining ]; then
         install -D -o roost -g roost /dev/null $joining
         systemctl stop roost
-        [ $state != empty ] || set_aside
+        [ "$state" != empty ] || set_aside
         install_secret "$work/cluster.key" /etc/roost/cluster.key
         use_settings "$work/first.env"
         echo "Joining as $(setting ROOST_PEER_ADVERTISE). The other nodes must reach that TCP port."

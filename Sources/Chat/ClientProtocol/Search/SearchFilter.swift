@@ -41,6 +41,8 @@ package struct SearchFilter: Hashable, Sendable {
         case type([String])
         case direct
         case saved
+        /// By a bot or a webhook.
+        case bot
         case before(SearchTime)
         case after(SearchTime)
         case during(SearchTime)
@@ -127,8 +129,9 @@ extension SearchFilter {
             case "thread": condition = .feature(SearchFeature.thread)
             case "pinned": condition = .feature(SearchFeature.pin)
             case "dm": condition = .direct
+            case "bot": condition = .bot
             case "saved": condition = .saved
-            default: throw Self.problem(typed) { .filterValue($0, allowed: "thread, dm, saved or pinned") }
+            default: throw Self.problem(typed) { .filterValue($0, allowed: "thread, dm, saved, pinned or bot") }
             }
         case .before, .after, .on, .during:
             let readings = (0...following.count).reversed().lazy.compactMap { [subject] count in

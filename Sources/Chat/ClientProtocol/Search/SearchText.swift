@@ -74,6 +74,8 @@ package struct SearchText: Hashable, Sendable {
             .map { $0.isQuoted ? $0.text : $0.typed }.joined(separator: " ")
     }
 
+    package func exactText(without used: [String] = []) -> ExactText? { ExactText(self.pieces(without: used)) }
+
     private func pieces(without used: [String]) -> [SearchScanner.Piece] {
         var pieces = self.pieces
         for word in used {

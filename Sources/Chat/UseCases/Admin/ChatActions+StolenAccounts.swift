@@ -14,7 +14,7 @@ extension ChatActions {
         _ user: UserID, keeping address: String?, by actor: Principal, _ logger: Logger,
         passwordHash: () async throws -> String, unlinkIdentities: () async throws -> Void
     ) async throws {
-        guard self.chat.directory.registry.activeVersion >= .seventh else { throw Problem(.unsupportedVersion) }
+        guard self.hasSeventhVersion else { throw Problem(.unsupportedVersion) }
         _ = try await self.otherPerson(user, than: actor)
         let hash = try await passwordHash()
         try await self.audit("user.secure", of: user, by: actor)

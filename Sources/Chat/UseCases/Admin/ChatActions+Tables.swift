@@ -18,7 +18,7 @@ extension ChatActions {
         }
         var uploaders: [ShardID: [Uploader]] = [:]
         if filter.order == .fileBytes {
-            guard self.chat.directory.registry.activeVersion >= .seventh else { throw Problem(.unsupportedVersion) }
+            guard self.hasSeventhVersion else { throw Problem(.unsupportedVersion) }
             guard let bytes = try await self.fileBytes(ofEach: []) else { throw Problem(.unavailable) }
             // A bot can fill a disk too.
             filter.bots.removeAll { bytes[$0] != nil }
@@ -37,7 +37,7 @@ extension ChatActions {
     /// - Parameter users: empty for everybody.
     /// - Returns: nil before data version 7, or if no replica of some shard responds.
     package func fileBytes(ofEach users: [UserID]) async throws -> [UserID: UInt64]? {
-        guard self.chat.directory.registry.activeVersion >= .seventh else { return nil }
+        guard self.hasSeventhVersion else { return nil }
         let shards = [.directory] + self.chat.channelShards
         let parts = try await self.pages(of: shards, .local) { ListUploaders(in: $0, among: users) }
         guard parts.count == shards.count else { return nil }
@@ -47,7 +47,7 @@ extension ChatActions {
     package func ownFiles(
         _ range: TableRange, viewer: Principal, _ consistency: Consistency
     ) async throws -> MergedTable<FileRecord> {
-        guard self.chat.directory.registry.activeVersion >= .seventh else { throw Problem(.unsupportedVersion) }
+        guard self.hasSeventhVersion else { throw Problem(.unsupportedVersion) }
         return try await self.table(range, consistency) { ListOwnFiles($0, $1, viewer: viewer) }
     }
 

@@ -26,7 +26,7 @@ extension ChatActions {
         }
         guard !wanted.channels.isEmpty else { return FilePage(hasAllChannels: plan.hasAllShards) }
         if matchesParts { wanted.terms = wanted.terms.map(\.asPart) }
-        let query = FileQuery(text, wanted, usedWords: plan.usedWords)
+        let query = FileQuery(text, wanted, usedWords: plan.usedWords, accounts: self.chat.directory.accounts)
         var page: FilePage
         if let indexed = try await self.indexedFiles(query, from: cursor, paging: paging, viewer, consistency) {
             page = indexed

@@ -1,5 +1,6 @@
 import ChatMachine
 import ChatModel
+import ChatService
 import ClientProtocol
 import ClusterModel
 
@@ -9,12 +10,13 @@ struct FileQuery: Sendable {
     let name: String?
     let wanted: SearchRequest
     private let excludedNames: [FileNameSearch]
+    private var accounts: AccountTable?
 
     /// - Throws: the 422 of a typed filter that only messages can meet.
     static func check(_ text: SearchText) throws(Problem) {
         for filter in text.filters where filter.typed != nil {
             switch filter.condition {
-            case .from, .to, .with, .place, .direct, .before, .after, .during, .type: continue
+            case .from, .to, .with, .place, .direct, .before, .after, .during, .type, .bot: continue
             case .feature(SearchFeature.image): continue
             case .feature(SearchFeature.file) where !filter.isExcluded: continue
             case .feature, .reaction, .mentions, .saved: throw filter.problem(Violation.filterNotForFiles)
@@ -22,7 +24,8 @@ struct FileQuery: Sendable {
         }
     }
 
-    init(_ text: SearchText, _ wanted: SearchRequest, usedWords: [String]) {
+    init(_ text: SearchText, _ wanted: SearchRequest, usedWords: [String], accounts: AccountTable) {
+        self.accounts = accounts
         let name = text.wantedText(without: usedWords)
         self.name = name.isEmpty ? nil : name
         self.wanted = wanted
@@ -74,6 +77,9 @@ struct FileQuery: Sendable {
     /// The shard has tested the name, and the caller tests `after`.
     func matches(_ file: FileRecord) -> Bool {
         let filters = self.wanted.filters
+        if let isByBot = filters.isByBot, isByBot == (self.accounts?.kind(of: file.uploader) == .person) {
+            return false
+        }
         let authors = self.wanted.author.map { [$0] } ?? filters.authors
         let unwanted = file.contentType.hasPrefix("image/") ? filters.excludedFeatures : self.wanted.features
         return (authors.isEmpty || authors.contains(file.uploader)) && !filters.excludedAuthors.contains(file.uploader)

@@ -17,6 +17,8 @@ package struct FoundMessages: Sendable {
     package var isByPrefix = false
     /// Words that are the name of too many people to look for their mentions.
     package var commonNames: [String] = []
+    /// Empty unless they were asked for. They may be among `hits` too, also on a later page.
+    package var exact: ExactMatches = ExactMatches()
     fileprivate var request: SearchRequest?
 
     /// Finds in a hit what it was found by.
@@ -69,10 +71,26 @@ extension ChatActions {
     package func searchMessages(
         _ text: SearchText, order: SearchOrder = .newest, from cursor: SearchCursor, paging: SearchPaging,
         limit: UInt32,
-        zone: SearchZone? = nil, prefixes: PrefixMatching = .never, viewer: Principal,
+        zone: SearchZone? = nil, prefixes: PrefixMatching = .never, wantsExact: Bool = false, viewer: Principal,
         _ consistency: Consistency = .linearizable
     ) async throws -> FoundMessages {
-        var plan = try await SearchPlan(text, limit: limit, zone: zone, SearchNames(self, viewer: viewer, consistency))
+        let plan = try await SearchPlan(text, limit: limit, zone: zone, SearchNames(self, viewer: viewer, consistency))
+        var found = try await self.page(of: plan, order, cursor, paging, prefixes, viewer, consistency)
+        guard wantsExact else { return found }
+        do {
+            found.exact = try await self.exactMatches(of: text, above: found, plan, cursor, viewer, consistency)
+        } catch let error where error is ServiceError || (error as? Problem)?.code == .searchBehind {
+            // The page is right without them, and a node that is too busy for a second search should still serve it.
+            return found
+        }
+        return found
+    }
+
+    private func page(
+        of plan: SearchPlan, _ order: SearchOrder, _ cursor: SearchCursor, _ paging: SearchPaging,
+        _ prefixes: PrefixMatching, _ viewer: Principal, _ consistency: Consistency
+    ) async throws -> FoundMessages {
+        var plan = plan
         let wantsParts: Bool = prefixes != .never && self.hasSixthVersion
         if self.hasFifthVersion {
             try await plan.addAliases(inAnySpelling: wantsParts)
@@ -98,7 +116,7 @@ extension ChatActions {
         return found
     }
 
-    private func messages(
+    func messages(
         matching request: SearchRequest, _ plan: SearchPlan, _ cursor: SearchCursor, _ paging: SearchPaging,
         _ viewer: Principal, _ consistency: Consistency
     ) async throws -> FoundMessages {

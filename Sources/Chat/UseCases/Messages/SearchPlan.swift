@@ -55,6 +55,12 @@ struct SearchPlan {
         self.request = self.wanted
     }
 
+    /// Looks for other words under the same filters.
+    mutating func ask(for term: SearchTerm, limit: UInt32) {
+        self.request?.terms = [term]
+        self.request?.limit = limit
+    }
+
     /// Lets the terms match the names in mentions, as readers see them.
     mutating func addAliases(inAnySpelling: Bool = false) async throws {
         guard var request = self.request else { return }
@@ -123,6 +129,13 @@ struct SearchPlan {
             }
         case .type(let types):
             if isExcluded { self.wanted.filters.excludedTypes += types } else { self.wanted.filters.types += types }
+        case .bot:
+            guard self.actions.hasSeventhVersion else {
+                throw Problem(
+                    .unsupportedVersion, detail: "This filter needs data version 7. Finalize the upgrade first.")
+            }
+            if self.wanted.filters.isByBot == isExcluded { self.isHopeless = true }
+            self.wanted.filters.isByBot = !isExcluded
         case .saved:
             let saved = try await self.actions.answer(ListSaved(self.viewer.user), self.names.consistency)
             if isExcluded {
@@ -190,7 +203,7 @@ extension SearchFilter {
         switch self.condition {
         case .before(.moment), .after(.moment), .during(.moment): false
         case .before, .after, .during: true
-        case .from, .to, .with, .mentions, .place, .feature, .reaction, .type, .direct, .saved: false
+        case .from, .to, .with, .mentions, .place, .feature, .reaction, .type, .direct, .saved, .bot: false
         }
     }
 }

@@ -39,7 +39,7 @@ extension OAuthActions {
         guard query["state"]?.utf8.count ?? 0 <= Self.stateBytesMax else {
             throw OAuthError(.invalidRequest, "The state must be at most \(Self.stateBytesMax) bytes.")
         }
-        let (scopes, isForMCPOnly) = (try query.scopes() ?? .read, try query.isForMCPOnly(at: self.issuer) ?? false)
+        let (scopes, isForMCPOnly) = (query.scopes ?? .read, try query.isForMCPOnly(at: self.issuer) ?? false)
         let (client, origin, uris) = try await self.client(try query.required("client_id"))
         let asked = query["redirect_uri"] ?? (uris.count == 1 ? uris[0].text : "")
         guard let redirect = RedirectURI(asked), uris.contains(where: redirect.matches) else {

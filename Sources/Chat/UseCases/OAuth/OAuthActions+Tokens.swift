@@ -101,8 +101,10 @@ extension OAuthActions {
         guard let claim = RefreshTokens(ofGrants: try self.actions.secrets()).claim(of: token) else { throw Self.ended }
         guard let grant = try await self.grant(UserSession(claim.user, claim.session)), grant.client.key == client
         else { throw Self.ended }
-        let (scopes, isForMCPOnly) = (try form.scopes() ?? grant.scopes, try self.isForMCPOnly(form, within: grant))
-        guard grant.scopes.isSuperset(of: scopes) else {
+        let isForMCPOnly: Bool = try self.isForMCPOnly(form, within: grant)
+        // Many clients repeat what they first asked for, even if the person granted less.
+        let scopes: Scopes = grant.scopes.intersection(form.scopes ?? grant.scopes)
+        guard !scopes.isEmpty else {
             throw OAuthError(.invalidScope, "The grant lacks this scope. Ask the person again.")
         }
         guard

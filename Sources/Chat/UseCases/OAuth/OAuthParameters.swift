@@ -27,15 +27,13 @@ package struct OAuthParameters: Sendable {
     }
 
     /// nil if it names none. Every grant has a refresh token, so `offline_access` asks for nothing more.
-    func scopes() throws(OAuthError) -> Scopes? {
-        var scopes: Scopes = []
-        for name in self["scope"]?.split(separator: " ") ?? [] where name != "offline_access" {
-            guard let scope = Scopes(name: String(name)), OAuthGrant.scopes.contains(scope) else {
-                throw OAuthError(.invalidScope, "The scopes are read and write.")
-            }
-            scopes.insert(scope)
-        }
-        return scopes.isEmpty ? nil : scopes
+    ///
+    /// Unknown names are ignored (RFC 6749, 3.3). By themselves, they ask for `read`.
+    var scopes: Scopes? {
+        let names = (self["scope"] ?? "").split(separator: " ").filter { $0 != "offline_access" }
+        guard !names.isEmpty else { return nil }
+        let known: Scopes = Scopes(names.compactMap { Scopes(name: String($0)) }).intersection(OAuthGrant.scopes)
+        return known.isEmpty ? .read : known
     }
 
     /// nil if it names no `resource` (RFC 8707).

@@ -22,7 +22,7 @@ enum {
     search_parts_prefix = 4,
     /// It begins another way to read the whole text.
     search_parts_anew = 8,
-    /// It is wanted as the last part of a compound.
+    /// It is not the word as typed, but for example the last part of a compound.
     search_parts_ending = 16,
 };
 

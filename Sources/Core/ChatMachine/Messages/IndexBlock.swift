@@ -129,6 +129,8 @@ struct AuthorTable: Sendable {
     /// Of the last message's author; 0 before the first.
     private var lastNumber: UInt32 = 0
 
+    var all: [UserID] { self.entries.map(\.author) }
+
     /// nil for 0 and numbers that nobody has.
     subscript(number: UInt32) -> UserID? {
         number > 0 && number <= self.entries.count ? self.entries[Int(number) - 1].author : nil

@@ -6,29 +6,44 @@ import ChatModel
 /// Linear in the length of a text: words are compared by their hashes, and only where a term may begin is it held
 /// against the words that follow.
 package struct SearchMarks: Sendable {
-    /// Of one message. What is beyond is not marked.
+    /// Of one message. Others are not marked.
     package static let placesMax = 100
 
     /// The words of a term in their order, each in all forms that fit.
     private struct Term {
         var words: [Set<UInt64>] = []
+        /// Stands for the query's term that this is a reading of.
+        var bit: UInt64 = 0
+        var isWhole: Bool = false
     }
 
-    private let terms: [Term]
+    /// By the hashes of their first words.
+    private var terms: [UInt64: [Term]] = [:]
     /// Hashes of all words, and of the beginnings that a prefix looks for.
-    private let wanted: Set<UInt64>
-    private let prefixes: Set<UInt64>
+    private var wanted: Set<UInt64> = []
+    private var prefixes: Set<UInt64> = []
     private let hasParts: Bool
+    private let termCount: Int
+    private var queryWords: Int = 0
 
-    package init(_ terms: [SearchTerm]) {
-        var prefixes: Set<UInt64> = []
-        self.terms = terms.filter { !$0.isExcluded }.flatMap { (term: SearchTerm) -> [Term] in
-            let whole: Term = Self.whole(term.words, &prefixes)
-            return term.isPart ? [whole] + Self.readings(of: term.words.text, &prefixes) : [whole]
-        }.filter { !$0.words.isEmpty }
-        self.prefixes = prefixes
-        self.wanted = Set(self.terms.flatMap(\.words).joined())
-        self.hasParts = terms.contains { $0.isPart }
+    package init(_ terms: [SearchTerm]) { self.init(readings: TermReadings.all(of: terms)) }
+
+    package init(readings: [TermReadings]) {
+        let readings = readings.filter { !$0.term.isExcluded }
+        self.hasParts = readings.contains { $0.term.isPart }
+        self.termCount = min(readings.count, UInt64.bitWidth)
+        for (index, each) in readings.enumerated() {
+            var terms: [Term] = ([each.term.words] + each.phrases.map(SearchWords.phrase)).map {
+                Self.whole($0, &self.prefixes)
+            }
+            self.queryWords += terms[0].words.count
+            if each.term.isPart { terms += Self.readings(of: each.term.words.text, &self.prefixes) }
+            for var term in terms {
+                term.bit = 1 << UInt64(index % UInt64.bitWidth)
+                self.wanted.formUnion(term.words.joined())
+                for hash in term.words.first ?? [] { self.terms[hash, default: []].append(term) }
+            }
+        }
     }
 
     private static func whole(_ wanted: SearchWords, _ prefixes: inout Set<UInt64>) -> Term {
@@ -44,7 +59,7 @@ package struct SearchMarks: Sendable {
             prefixes.formUnion(last)
             words.append(Set(last.map(WordHash.ofPrefix)))
         }
-        return Term(words: words)
+        return Term(words: words, isWhole: true)
     }
 
     /// In their order; none of them touch.
@@ -52,30 +67,62 @@ package struct SearchMarks: Sendable {
 
     /// The same as ranges of bytes.
     package func ranges(in text: String) -> [Range<Int>] {
+        Array(Self.joined(self.matches(in: text)).prefix(Self.placesMax))
+    }
+
+    package func bestPlace(in text: String) -> BestPlace? { self.best(of: self.matches(in: text)) }
+
+    /// The places, and which of them an excerpt should begin at. Of too many, those around that one are kept.
+    package func placesAroundBest(in text: String) -> (places: [TextPlace], best: Int?) {
+        let matches = self.matches(in: text)
+        let all = Self.joined(matches)
+        guard let place = self.best(of: matches), let best = all.firstIndex(where: { $0.overlaps(place.bytes) }) else {
+            return ([], nil)
+        }
+        let skipped: Int = max(0, min(best - Self.placesMax / 4, all.count - Self.placesMax))
+        return (Self.inUnits(Array(all[skipped...].prefix(Self.placesMax)), of: text), best - skipped)
+    }
+
+    private func best(of matches: [BestPlace.Match]) -> BestPlace? {
+        BestPlace(among: matches, termCount: self.termCount, queryWords: self.queryWords)
+    }
+
+    private func matches(in text: String) -> [BestPlace.Match] {
         guard !self.terms.isEmpty else { return [] }
         let words = Self.words(
             of: text, search_words_document, among: self.wanted, self.prefixes, withParts: self.hasParts)
+        return words.indices.compactMap { words[$0].hashes.isEmpty ? nil : self.match(at: $0, of: words) }
+    }
+
+    /// The terms that begin at this word. The match is as long as the longest.
+    private func match(at place: Int, of words: [CutWord]) -> BestPlace.Match? {
+        var match = BestPlace.Match(words: place..<place + 1, bytes: words[place].range)
+        for hash in words[place].hashes {
+            for term in self.terms[hash] ?? [] where place + term.words.count <= words.count {
+                guard
+                    zip(term.words, words[place...]).allSatisfy({ wanted, word in
+                        word.hashes.contains(where: wanted.contains)
+                    })
+                else { continue }
+                match.terms |= term.bit
+                if term.isWhole { match.wholeTerms |= term.bit }
+                match.words = place..<max(match.words.upperBound, place + term.words.count)
+            }
+        }
+        match.bytes = match.bytes.lowerBound..<words[match.words.upperBound - 1].range.upperBound
+        return match.terms == 0 ? nil : match
+    }
+
+    private static func joined(_ matches: [BestPlace.Match]) -> [Range<Int>] {
         var found: [Range<Int>] = []
-        for place in words.indices where !words[place].hashes.isEmpty {
-            guard let count = self.longest(words[place...]) else { continue }
-            let range = words[place].range.lowerBound..<words[place + count - 1].range.upperBound
-            if let last = found.last, last.upperBound >= range.lowerBound {
-                found[found.count - 1] = last.lowerBound..<max(last.upperBound, range.upperBound)
-            } else if found.count < Self.placesMax {
-                found.append(range)
+        for match in matches {
+            if let last = found.last, last.upperBound >= match.bytes.lowerBound {
+                found[found.count - 1] = last.lowerBound..<max(last.upperBound, match.bytes.upperBound)
             } else {
-                break
+                found.append(match.bytes)
             }
         }
         return found
-    }
-
-    /// How many words the longest term has that begins here.
-    private func longest(_ words: ArraySlice<CutWord>) -> Int? {
-        self.terms.lazy.filter { term in
-            term.words.count <= words.count
-                && zip(term.words, words).allSatisfy { wanted, word in word.hashes.contains(where: wanted.contains) }
-        }.map(\.words.count).max()
     }
 
     /// Ranges of bytes, sorted and apart, in units of UTF-16.

@@ -51,6 +51,13 @@ package struct SearchFilters: Hashable, Sendable, Extensible {
     package var isForFiles = false
     /// With `isForFiles`: only names match.
     package var ignoresFileTexts = false
+    /// Whether the author is a bot or a webhook. Nil: anyone.
+    package var isByBot: Bool? {
+        get { self.wantsBots || self.excludesBots ? self.wantsBots : nil }
+        set { (self.wantsBots, self.excludesBots) = (newValue == true, newValue == false) }
+    }
+    private var wantsBots: Bool = false
+    private var excludesBots: Bool = false
 
     package static let taggedFields: [TaggedField<Self>] = [
         TaggedField(1, \.reactions, since: .sixth),
@@ -59,6 +66,8 @@ package struct SearchFilters: Hashable, Sendable, Extensible {
         TaggedField(4, \.excludedTypes, since: .sixth),
         TaggedField(5, \.isForFiles, since: .sixth),
         TaggedField(6, \.ignoresFileTexts, since: .sixth),
+        TaggedField(7, \.wantsBots, since: .seventh),
+        TaggedField(8, \.excludesBots, since: .seventh),
     ]
 
     package init() {}

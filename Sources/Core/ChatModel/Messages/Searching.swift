@@ -67,6 +67,30 @@ package struct SearchTerm: Hashable, Sendable {
     package var isPart: Bool { if case .part = self.words { true } else { false } }
 }
 
+/// A term with the phrases that can stand for it: both terms of `python 3.11` are met by *python3.11*.
+package struct TermReadings: Sendable {
+    package var term: SearchTerm
+    package var phrases: [String] = []
+
+    package static func all(of terms: [SearchTerm]) -> [TermReadings] {
+        var all: [TermReadings] = terms.map { TermReadings(term: $0) }
+        for index in terms.indices.dropFirst() where terms[index - 1].isPart || terms[index].isPart {
+            guard let name = all[index - 1].word, let number = all[index].word, name.last?.isLetter == true,
+                number.first?.isNumber == true
+            else { continue }
+            for each in index - 1...index { all[each].phrases.append(name + number) }
+        }
+        return all
+    }
+
+    private var word: String? {
+        switch self.term.words {
+        case .word(let text), .part(let text): self.term.isExcluded ? nil : text
+        case .prefix, .phrase: nil
+        }
+    }
+}
+
 /// Where a page of hits ended: milliseconds or a score, and the message that stood there.
 package struct SearchPosition: Hashable, Sendable {
     package let rank: Int64

@@ -85,7 +85,8 @@ struct MCPRoutes: Sendable {
         let viewer = try call.actor
         try self.dispatcher.limits.searches.spend(viewer.user, call.context)
         let found = try await self.actions.searchMessages(
-            text, from: .thorough, paging: .budgeted, limit: limit, prefixes: .asFallback, viewer: viewer)
+            text, from: .thorough, paging: .budgeted, limit: limit, prefixes: .asFallback, wantsExact: true,
+            viewer: viewer)
         // A tool's result cannot mark what is missing.
         guard found.hasAllShards else { throw ServiceError.unavailable(retryAfterSeconds: 1) }
         return found

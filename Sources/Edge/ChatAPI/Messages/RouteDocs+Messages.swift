@@ -297,14 +297,22 @@ extension RouteDoc {
 
     static let searchMessages = RouteDoc(
         "searchMessages", .search, "Search messages in all channels that you can read.",
-        Self.searched + [Self.searchFallback, Self.shortPages] + Parameter.page,
+        Self.searched + [Self.searchFallback, Self.exactMatches, Self.shortPages] + Parameter.page,
         answers: [.ok(.object(Component.listFields(.ref(.searchHit)) + Self.searchNotes))],
         refusals: [.searchBehind, .unsupportedVersion])
 
     private static let searchFallback = Parameter.query(
         "fallback", .choice(["prefix"]), "Also match the words as beginnings and inner parts of words.")
 
+    private static let exactMatches: Parameter = .query(
+        "exact_matches", .bool, "With the first page by time, also return the newest hits that have `q` as typed.")
+
     private static let searchNotes: [Schema.Field] = [
+        .sometimes(
+            "exact_matches",
+            .described(
+                .array(.ref(.searchHit), count: 1...3),
+                "The newest hits that have `q` as typed, unless they are among the first three `items`.")),
         Component.searchIsComplete,
         Component.searchedBackTo,
         .sometimes("matched_prefixes", .described(.bool, "True if all hits of the page need `fallback`.")),

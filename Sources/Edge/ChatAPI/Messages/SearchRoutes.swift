@@ -39,14 +39,23 @@ struct SearchRoutes: Sendable {
         let found = try await self.actions.searchMessages(
             text, order: call.query["sort"] == SearchOrder.relevance.name ? .relevance : .newest,
             from: cursor ?? SearchCursor(), paging: try call.searchPaging(), limit: limit, zone: call.searchZone,
-            prefixes: cursor.map { $0.isByPrefix ? .always : .never } ?? first, viewer: viewer, call.consistency)
+            prefixes: cursor.map { $0.isByPrefix ? .always : .never } ?? first,
+            wantsExact: try call.flag("exact_matches") && cursor == nil, viewer: viewer, call.consistency)
         let next = found.next?.text
-        return try await .json(texts: found.hits.map(\.message).textBytes) { writer in
+        return try await .json(texts: (found.hits + found.exact.hits.map(\.hit)).map(\.message).textBytes) { writer in
             writer.beginObject()
             page.writeFields(found.hits, next: next, lacks: .shards(!found.hasAllShards), to: &writer) {
                 $0.hit(
                     $1, found.marks(for: $1.message), in: found.order, for: viewer.user,
                     accountKind: self.actions.chat.accountKind)
+            }
+            if !found.exact.hits.isEmpty {
+                writer.key("exact_matches")
+                writer.beginArray()
+                for (hit, marks) in found.exact.hits {
+                    writer.hit(hit, marks, in: .newest, for: viewer.user, accountKind: self.actions.chat.accountKind)
+                }
+                writer.endArray()
             }
             if let time = found.searchedBackTo { writer.field("searched_back_to", time) }
             if found.isByPrefix { writer.field("matched_prefixes", true) }
@@ -85,7 +94,9 @@ extension JSONWriter {
         self.beginObject()
         self.key("message")
         self.message(hit.message, showsClientID: hit.message.author == viewer, accountKind: accountKind)
-        self.matches(marks.places(in: hit.message.content.text))
+        let (places, best) = marks.placesAroundBest(in: hit.message.content.text)
+        self.matches(places)
+        if let best, best > 0 { self.field("best_match", best) }
         self.field("highlight", hit.highlight)
         if !hit.files.isEmpty {
             self.key("files")

@@ -138,6 +138,9 @@ extension Component {
     static let searchHitSchema = Schema.object([
         .init("message", .ref(.message)),
         Self.matches(in: "the message's `text`"),
+        .sometimes(
+            "best_match", .described(.count, "The index in `matches` at which an excerpt should begin, unless it is 0.")
+        ),
         .init("highlight", .described(.text, "Escaped HTML with the matches wrapped in `<mark>`.")),
         .sometimes(
             "files",
@@ -147,7 +150,7 @@ extension Component {
                         .init("id", .id(FileID.self)), .init("name", .text),
                         .init(
                             "excerpt",
-                            .described(.text, "Plain text around the first match, or the name. It may be empty.")),
+                            .described(.text, "Plain text around the best match, or the name. It may be empty.")),
                         Self.matches(in: "`excerpt`"),
                     ])),
                 "The message's files whose content or name matches.")),

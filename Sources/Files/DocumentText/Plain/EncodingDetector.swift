@@ -3,15 +3,11 @@ import WebText
 
 /// Finds the encoding of a text that does not name it.
 ///
-/// uchardet needs a few sentences, and a table from a spreadsheet may have three words. So each reading is scored by the
-/// letters of the languages that use its encoding, and uchardet's choice counts as further evidence.
+/// Libraries such as uchardet need a few sentences, and a table from a spreadsheet may have three words. So each reading is
+/// scored by the letters of the languages that use its encoding.
 struct EncodingDetector {
     private static let sampleBytesMax = 4_096
     private static let wordBytesMax = 256
-    /// What uchardet's choice is worth.
-    private static let libraryBits = 4.0
-
-    var library = Uchardet()
 
     /// - Parameter declared: what the text says of itself, which is often wrong about UTF-8.
     func encoding(of bytes: [UInt8], declared: PageEncoding? = nil) -> PageEncoding {
@@ -29,14 +25,13 @@ struct EncodingDetector {
     }
 
     private func likeliest(_ sample: [UInt8], mayBeUTF8: Bool) -> PageEncoding {
-        let chosen = self.library?.encoding(of: sample)
         var readings: [PageEncoding: [Language.Sign]] = [:]
         var best = (encoding: PageEncoding.western, bits: Double.infinity)
         for language in Language.all {
             for (encoding, prior) in language.encodings + (mayBeUTF8 ? [(.utf8, -12)] : []) {
                 guard let text = readings[encoding] ?? Self.signs(sample, encoding) else { continue }
                 readings[encoding] = text
-                let bits = prior + language.bits(of: text) - (encoding == chosen ? Self.libraryBits : 0)
+                let bits = prior + language.bits(of: text)
                 if bits < best.bits { best = (encoding, bits) }
             }
         }

@@ -12,7 +12,7 @@ package struct MessageBlocks: Sendable {
     /// Marks the section that stands for the text of a message whose only blocks are in attachments, and an
     /// attachment whose blocks stand for its legacy actions.
     static let impliedName = "app_implied"
-    private static let countMax = 50
+    static let countMax = 50
 
     /// With the additions for clients.
     package let all: [JSONObject]

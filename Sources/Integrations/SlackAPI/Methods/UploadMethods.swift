@@ -69,6 +69,8 @@ package struct UploadMethods: Sendable {
         var arrived: [(file: FileRecord, pieces: [FilePiece])] = []
         for file in try Self.files(call.arguments) { arrived.append(try await self.arrived(file, by: call.actor)) }
         let originals: [FileRecord] = arrived.map { $0.file }
+        let titles = try FileTitles(call.arguments, of: originals)
+        draft = try await titles.added(to: draft, call)
         var uncopied: [FileRecord] = []
         let place = try await call.slack.destination(name ?? call.actor.user.description, thread: call.threadTS) {
             (channel: ChannelID) in

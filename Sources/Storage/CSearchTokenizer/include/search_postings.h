@@ -86,6 +86,8 @@ void search_query_words(search_query *query, enum search_words_kind kind, const 
 ///
 /// - `role`: 0 if they are wanted, 1 if they are excluded, and 2 if they can stand for the wanted words that were added last.
 void search_query_filters(search_query *query, const search_filter *filters, int count, int role);
+/// This phrase can stand for the wanted words that were added last.
+void search_query_or_phrase(search_query *query, const char *text, int bytes);
 /// The wanted words that were added last count only after the first SEARCH_ATTACHED.
 void search_query_attached(search_query *query);
 /// A message that has all of these filters meets the wanted words or filters that were added last.

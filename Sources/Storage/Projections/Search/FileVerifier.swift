@@ -9,26 +9,24 @@ struct FileVerifier {
     static let bytesMax = 2 << 20
     /// So many bytes that are loaded count as one that is cut.
     private static let loadedBytesEach = 16
-    /// Texts are cut in pieces, because most words are found early.
-    private static let pieceBytes = 8 << 10
-    /// Longer than a query's phrase, with room for the punctuation between its words.
-    private static let overlapBytes = 1 << 10
 
     private struct Term {
         let isExcluded: Bool
         let inName: FileNameSearch
         /// Never an exclusion, which has no marks.
-        let inText: SearchTerm
+        var inText: TermReadings
         let marks: SearchMarks
 
-        init(_ term: SearchTerm) {
+        init(_ readings: TermReadings) {
+            let term: SearchTerm = readings.term
             var words = term.words
             // As in messages, an excluded word does not exclude its other forms.
             if term.isExcluded, case .word(let text) = words { words = .phrase(text) }
             self.isExcluded = term.isExcluded
             self.inName = FileNameSearch(words.text)
-            self.inText = SearchTerm(words: words, isExcluded: false)
-            self.marks = SearchMarks([self.inText])
+            self.inText = readings
+            self.inText.term = SearchTerm(words: words, isExcluded: false)
+            self.marks = SearchMarks(readings: [self.inText])
         }
 
         func isIn(name: String) -> Bool { self.inName.places(in: name) != nil || !self.marks.ranges(in: name).isEmpty }
@@ -38,9 +36,12 @@ struct FileVerifier {
     private let terms: [Term]
     private let filters: SearchFilters
     private var bytesLeft: Int
+    private var passages: FilePassages = FilePassages()
 
     init(_ request: SearchRequest, bytesMax: Int = Self.bytesMax) {
-        self.terms = request.terms.sorted { $0.words.text.utf8.count > $1.words.text.utf8.count }.map(Term.init)
+        self.terms = TermReadings.all(of: request.terms).sorted {
+            $0.term.words.text.utf8.count > $1.term.words.text.utf8.count
+        }.map(Term.init)
         self.filters = request.filters
         self.bytesLeft = bytesMax
     }
@@ -76,38 +77,42 @@ struct FileVerifier {
     private mutating func passage(in text: [UInt8], _ open: [Term]) -> String? {
         let found = self.firstMatches(of: open, in: text)
         guard zip(open, found).allSatisfy({ $0.isExcluded == ($1 == nil) }) else { return nil }
-        var match = found.compactMap(\.self).first
-        if match == nil {
-            // The name has every word, so a passage is not worth more than a look at the beginning.
-            let head = Array(text[..<Self.boundary(from: Self.pieceBytes, step: 1, in: text)])
-            match = self.firstMatches(of: self.terms.filter { !$0.isExcluded }, in: head).compactMap(\.self).first
+        if let first = found.compactMap(\.self).first {
+            let marks = SearchMarks(readings: open.filter { !$0.isExcluded }.map(\.inText))
+            return self.passages.excerpt(of: marks, in: text, from: first)
         }
-        return match.map { FileMatcher.excerpt(around: $0, in: text) } ?? ""
+        // The name has every word, so a passage is not worth more than a look at the beginning.
+        let head = text[..<FilePassages.boundary(from: FilePassages.pieceBytes, step: 1, in: text)]
+        self.bytesLeft -= head.count
+        let marks = SearchMarks(readings: self.terms.filter { !$0.isExcluded }.map(\.inText))
+        return marks.bestPlace(in: String(decoding: head, as: UTF8.self)).map {
+            FileMatcher.excerpt(around: $0.bytes, in: text)
+        } ?? ""
     }
 
     /// One pass for all terms. It ends early at an excluded one.
     private mutating func firstMatches(of terms: [Term], in text: [UInt8]) -> [Range<Int>?] {
         var found: [Range<Int>?] = terms.map { _ in nil }
         var open = Array(terms.indices)
-        var marks = SearchMarks(terms.map(\.inText))
+        var marks = SearchMarks(readings: terms.map(\.inText))
         var start = 0
         while !open.isEmpty {
-            let end = Self.boundary(from: start + Self.pieceBytes, step: 1, in: text)
+            let end = FilePassages.boundary(from: start + FilePassages.pieceBytes, step: 1, in: text)
             if let match = self.firstMatch(of: marks, in: text, start..<end) {
                 // Marks do not say which term they are for, so each term is tried on the marked words first.
-                let first = max(Self.boundary(from: match.lowerBound, step: -1, in: text), start)
-                let words = first..<min(Self.boundary(from: match.upperBound, step: 1, in: text), end)
+                let first = max(FilePassages.boundary(from: match.lowerBound, step: -1, in: text), start)
+                let words = first..<min(FilePassages.boundary(from: match.upperBound, step: 1, in: text), end)
                 for part in [words, start..<end] where open.allSatisfy({ found[$0] == nil }) {
                     for index in open { found[index] = self.firstMatch(of: terms[index].marks, in: text, part) }
                 }
                 let met = open.filter { found[$0] != nil }
                 if met.contains(where: { terms[$0].isExcluded }) { break }
                 open.removeAll(where: met.contains)
-                marks = SearchMarks(open.map { terms[$0].inText })
+                marks = SearchMarks(readings: open.map { terms[$0].inText })
                 if !met.isEmpty { continue }
             }
             guard end < text.count else { break }
-            start = Self.boundary(from: end - Self.overlapBytes, step: -1, in: text)
+            start = FilePassages.boundary(from: end - FilePassages.overlapBytes, step: -1, in: text)
         }
         return found
     }
@@ -117,16 +122,5 @@ struct FileVerifier {
         return marks.ranges(in: String(decoding: text[part], as: UTF8.self)).first.map {
             part.lowerBound + $0.lowerBound..<part.lowerBound + $0.upperBound
         }
-    }
-
-    /// The nearest space or end of the text in one direction, or else the beginning of a character some way off.
-    private static func boundary(from index: Int, step: Int, in text: [UInt8]) -> Int {
-        var index = min(index, text.count)
-        let far = index + step * Self.overlapBytes / 4
-        while index > 0, index < text.count, text[index] != UInt8(ascii: " ") {
-            if (index - far) * step >= 0, !UTF8.isContinuation(text[index]) { break }
-            index += step
-        }
-        return index
     }
 }

@@ -140,13 +140,13 @@ struct PostingsReader: IndexReader {
         guard let query = search_query_make(raw[0], raw[1], raw[2]) else { return try Postings.check(SQLITE_NOMEM) }
         defer { search_query_free(query) }
         // Words come first: if one of them is in no message, no filter is read.
-        for (index, term) in self.request.terms.enumerated() {
+        for (index, readings) in TermReadings.all(of: self.request.terms).enumerated() {
             if self.request.filters.isForFiles {
-                self.add(forFiles: term, to: query)
+                self.add(forFiles: readings, to: query)
                 continue
             }
-            self.add(term, to: query)
-            let aliases = term.isExcluded ? [] : self.request.aliases(ofTerm: index).map(search_filter.mention)
+            self.add(readings, to: query)
+            let aliases = readings.term.isExcluded ? [] : self.request.aliases(ofTerm: index).map(search_filter.mention)
             Self.add(aliases, as: .alias, to: query)
         }
         for any in self.wantedFilters { Self.add(any, as: .wanted, to: query) }
@@ -155,12 +155,13 @@ struct PostingsReader: IndexReader {
     }
 
     /// An exclusion is left to `FileVerifier`, because it may be in only one of a message's files.
-    private func add(forFiles term: SearchTerm, to query: OpaquePointer) {
+    private func add(forFiles readings: TermReadings, to query: OpaquePointer) {
+        let term: SearchTerm = readings.term
         guard !term.isExcluded else { return }
         if self.request.filters.ignoresFileTexts {
             Self.add([], as: .wanted, to: query)
         } else {
-            self.add(term, to: query)
+            self.add(readings, to: query)
             search_query_attached(query)
         }
         for all in FileTerms.namesWith(term.words.text) { search_query_alternative(query, all, CInt(all.count)) }
@@ -193,7 +194,8 @@ struct PostingsReader: IndexReader {
             + filters.excludedTypes.map(filters.isForFiles ? FileTerms.everyFile : FileTerms.anyFile)
     }
 
-    private func add(_ term: SearchTerm, to query: OpaquePointer) {
+    private func add(_ readings: TermReadings, to query: OpaquePointer) {
+        let term: SearchTerm = readings.term
         let (kind, text): (search_words_kind, String) =
             switch term.words {
             case .word(let text): (self.request.order == .relevance ? search_ranked_word : search_word, text)
@@ -202,5 +204,8 @@ struct PostingsReader: IndexReader {
             case .phrase(let text): (search_phrase, text)
             }
         SearchRow.plain(text).withCharacters { search_query_words(query, kind, $0, $1, term.isExcluded ? 1 : 0) }
+        for phrase in readings.phrases {
+            SearchRow.plain(phrase).withCharacters { search_query_or_phrase(query, $0, $1) }
+        }
     }
 }

@@ -159,12 +159,13 @@ function showRequest(door, query, request, user) {
 }
 
 /**
- * An app that names neither scope leaves the choice to the server, and may have no way to ask for more.
+ * An app that names no scope leaves the choice to the server, and may have no way to ask for more.
  * @param {string} query
  * @param {Request} request
  */
 const offersWriting = (query, { scopes }) =>
-  scopes.includes("write") || !new URLSearchParams(query).getAll("scope").join(" ").split(" ").includes("read")
+  scopes.includes("write") ||
+  ["", "offline_access"].includes(new URLSearchParams(query).getAll("scope").join(" ").trim())
 
 /**
  * The choice goes into the request itself, so that a node of an older release obeys it too. The other parameters keep

@@ -18,11 +18,11 @@ import { timeLabel } from "../widgets/times.js"
 /** @param {any} hit */
 export const hitRow = (hit) => element("li", {}, hit.file ? fileLink(hit) : messageHit(hit))
 
-/** @param {{ message: any, matches: object[], files?: FileMatch[] }} hit */
-function messageHit({ message, matches, files = [] }) {
+/** @param {{ message: any, matches: object[], best_match?: number, files?: FileMatch[] }} hit */
+function messageHit({ message, matches, best_match, files = [] }) {
   people.meetSender(message)
   // Without a text, the excerpt would only repeat the files' names.
-  const link = messageLink(message, message.text || !files.length ? excerpt(message, matches) : [])
+  const link = messageLink(message, message.text || !files.length ? excerpt(message, matches, best_match) : [])
   link.append(...files.map(foundInFile))
   if (message.thread_id) link.append(element("small.quiet.is-reply", {}, icon("reply"), phrases.searching.reply))
   return link

@@ -45,7 +45,7 @@ export const filterIcon = (name) => icon(filterIcons[name] ?? "person")
 /** @type {Record<string, Record<string, string>>} */
 const valueIcons = {
   has: { link: "link", file: "clip", image: "eye", reaction: "smile", pin: "pin" },
-  is: { thread: "reply", dm: "people", saved: "bookmark" },
+  is: { thread: "reply", dm: "people", saved: "bookmark", bot: "bolt" },
 }
 
 const periods = ["today", "yesterday", "this-week", "last-week", "this-month", "last-month", "this-year"]
@@ -112,7 +112,7 @@ const valueOptions = (name, prefix, typed) =>
   ) => ({
     key: value,
     picture: icon(drawing),
-    title: texts.values[value],
+    title: texts.values[prefix + value === "-is:bot" ? "noBot" : value],
     note: prefix + value,
     text: prefix + value,
   }))

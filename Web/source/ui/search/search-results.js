@@ -19,6 +19,8 @@ export class SearchResults {
   #search = null
   #count = element("p.result-count.quiet")
   #notes = element("div.search-notes")
+  #exact = element("div.exact-matches")
+  #otherHeading = element("h2.result-group.quiet", { hidden: true }, texts.otherResults)
   #list
   #row
   #horizon = element("p.search-horizon.quiet", { role: "status" })
@@ -42,7 +44,7 @@ export class SearchResults {
       "div.search-results",
       {},
       element("div", { role: "status" }, this.#notes, this.#count),
-      element("div.paged", {}, this.#list, this.#horizon, this.#more),
+      element("div.paged", {}, this.#exact, this.#otherHeading, this.#list, this.#horizon, this.#more),
       this.#instead,
     )
   }
@@ -63,7 +65,14 @@ export class SearchResults {
   show(search) {
     this.showInstead(search.hits.length || search.hasMore ? null : this.#nothing(search))
     this.#search = search
-    this.#list.append(...search.hits.map(this.#row))
+    const rows = search.hits.map(this.#row)
+    if (search.exactCount) {
+      this.#exact.append(
+        element("h2.result-group.quiet", {}, texts.exactMatches),
+        element("ol.results", {}, rows.splice(0, search.exactCount)),
+      )
+    }
+    this.#list.append(...rows)
     this.#describe(search)
   }
 
@@ -71,8 +80,8 @@ export class SearchResults {
   showInstead(content) {
     this.#search = null
     this.element.ariaBusy = null
-    for (const part of [this.#count, this.#notes, this.#list, this.#horizon]) part.replaceChildren()
-    this.#more.hidden = true
+    for (const part of [this.#count, this.#notes, this.#exact, this.#list, this.#horizon]) part.replaceChildren()
+    this.#more.hidden = this.#otherHeading.hidden = true
     this.#instead.replaceChildren(...content ? [content] : [])
     this.element.parentElement?.scrollTo({ top: 0 })
   }
@@ -104,6 +113,7 @@ export class SearchResults {
     this.#horizon.textContent = searchedBackTo ? texts.backTo(fullTime(searchedBackTo)) : ""
     this.#more.textContent = searchedBackTo ? texts.further : phrases.showMore
     this.#more.hidden = !hasMore
+    this.#otherHeading.hidden = !this.#exact.firstChild || !this.#list.firstChild
     const retry = element("button.link", { type: "button", onclick: this.handlers.onretry }, phrases.tryAgain)
     const cause = outage?.code === "unreachable" ? texts.offline : outage?.message
     this.#notes.replaceChildren(

@@ -6,16 +6,16 @@ import { linePieces } from "./plain-line.js"
 const before = 36 // A narrow list shows about 110 characters, and the match must be among them.
 const longest = 240
 
-/** Text and `<mark>`s. `matches` are spans of the text, like the entities of its parsed form. */
-export function excerpt(message, matches = []) {
+/** Text and `<mark>`s. `matches` are spans of the text, like the entities of its parsed form. `best` is one's index. */
+export function excerpt(message, matches = [], best = 0) {
   const { text, files } = message
   if (!text) return [fileNames(files)]
-  const from = beginning(text, matches[0]?.offset ?? 0)
+  const from = beginning(text, matches[best]?.offset ?? 0)
   const to = whole(text, Math.min(text.length, from + longest))
   return [from ? "…" : "", ...linePieces(message, { from, to, matches }), to < text.length ? "…" : ""]
 }
 
-/** A little before the first match, where a word begins if one does. */
+/** A little before the match, where a word begins if one does. */
 function beginning(text, match) {
   if (match <= 2 * before) return 0
   const space = text.indexOf(" ", match - before) + 1
