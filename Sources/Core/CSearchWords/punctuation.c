@@ -8,8 +8,8 @@
 enum {
     words_max = 6,
     /// A word of this length is also looked for as two. Each way to split it costs a lookup in every shard.
-    split_bytes_min = 4,
-    split_bytes_max = 12,
+    split_letters_min = 4,
+    split_letters_max = 12,
     /// A word with more runs of letters and digits is a key or a hash.
     runs_max = 3,
     group_digits = 3,
@@ -57,8 +57,9 @@ static int is_particle(char letter) { return strchr("adilmosy", letter) != NULL;
 
 /// `wifi` is also `Wi-Fi`, and `email` is `e-mails`.
 static void give_halves(Query *query, const Letters *word) {
-    if (word->bytes < split_bytes_min || word->bytes > split_bytes_max) return;
-    char text[split_bytes_max + 1];
+    int letters = letters_count(word->text, word->bytes);
+    if (letters < split_letters_min || letters > split_letters_max) return;
+    char text[word_max + 1];
     memcpy(text, word->text, (size_t)word->bytes);
     text[word->bytes] = 's';
     for (int at = 1; at < word->bytes; at++) {
@@ -99,11 +100,15 @@ static char separator_before(const Query *query, int number) {
     return bytes == 1 && strchr(",.'", query->text[start]) != NULL ? query->text[start] : 0;
 }
 
-/// A spreadsheet shows two decimals, but stores no zeros at their end.
-static void give_fraction(Query *query, const Letters *fraction) {
-    if (fraction == NULL || (fraction->bytes == 2 && memcmp(fraction->text, "00", 2) == 0)) return;
+/// A spreadsheet shows two decimals, but stores no zeros at their end. `$5.00` keeps them, or it would find every 5.
+static void give_fraction(Query *query, const Letters *fraction, int digits) {
+    if (fraction == NULL) return;
+    int has_zero = fraction->bytes == 2 && fraction->text[1] == '0';
+    if (has_zero && fraction->text[0] == '0' && digits >= group_digits) return;
     give(query, 0, fraction->text, fraction->bytes);
-    if (fraction->bytes == 2 && fraction->text[1] == '0') give(query, search_words_beside, fraction->text, 1);
+    // Without a currency or groups, `2024.10` is rather a version.
+    if (has_zero && fraction->text[0] != '0' && (query->has_currency || query->count > 2))
+        give(query, search_words_beside, fraction->text, 1);
 }
 
 /// `12500` is also `12,500`, and `$2,500.00` is `2500`. But `2.3` is not `23`, and `3.10` is not `3.1`.
@@ -118,14 +123,14 @@ static void give_amount(Query *query) {
     const Letters *fraction = groups < query->count ? &query->words[groups].letters : NULL;
     int is_address = fraction != NULL && groups > 1 && separator_before(query, groups) == separator_before(query, 1);
     if (query->count > groups + 1 || is_address || (length <= group_digits && !query->has_currency)) return;
-    if (query->count > 1) {
+    if (query->count > 1 || query->has_currency) {
         give(query, search_parts_anew, digits, length);
-        give_fraction(query, fraction);
+        give_fraction(query, fraction, length);
     }
     if (length <= group_digits) return;
     for (int at = 0, bytes = (length - 1) % group_digits + 1; at < length; at += bytes, bytes = group_digits)
         give(query, at == 0 ? search_parts_anew : 0, digits + at, bytes);
-    give_fraction(query, fraction);
+    give_fraction(query, fraction, length);
 }
 
 // MARK: Queries

@@ -67,12 +67,12 @@ def test_exact_matches_stand_beside_an_unchanged_page(ada):
     ],
 )
 def test_a_pasted_text_finds_itself(ada, typed, newer):
-    assert exact(ada, channel_with(ada, [f"`{typed}`", *[newer] * 4]), typed) == [f"`{typed}`"]
+    assert exact(ada, channel_with(ada, [f"**{typed}**", *[newer] * 4]), typed) == [f"**{typed}**"]
 
 
 def test_an_excluded_word_is_no_exact_match(ada):
-    channel = channel_with(ada, ["plan draft", "plan-draft", "plan - draft", *["plan"] * 4])
-    assert exact(ada, channel, "plan -draft") == []
+    channel = channel_with(ada, ["plan draft", "plan-draft", "plan - draft", "plan draft, see -draft", *["plan"] * 4])
+    assert [q for q in ("plan -draft", 'plan -"draft"', "plan draft*") if exact(ada, channel, q)] == []
 
 
 @pytest.mark.parametrize(
@@ -115,9 +115,12 @@ ALIKE = [
     ("8400.5", "€8,400.50"),
     ("3.15.4", "v3.15.4"),
     ("python3.11", "python 3.11"),
+    ("веб-сайт", "вебсайт"),
+    ("6100", "€6100"),
     ("go1.22", "go 1.22"),
 ]
 UNLIKE = [("23", "2.3"), ("4.1", "4.10"), ("a long", "along"), ("it's top", "stop"), ("56.78", "5678")]
+UNLIKE += [("2024.1", "2024.10"), ("5 minutes", "$5.00")]
 
 
 @pytest.mark.parametrize("step", [1, -1])

@@ -1,5 +1,6 @@
 import ChatModel
 import ClusterModel
+import HashTreeCollections
 
 /// Turns `is:bot` into a filter of authors, which the index has terms for.
 ///

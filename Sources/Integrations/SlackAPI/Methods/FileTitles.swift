@@ -33,7 +33,7 @@ struct FileTitles {
         }
         var draft = draft
         let text: String = self.lines.map { MarkdownWriting.plain($0) }.joined(separator: "\n")
-        if draft.post.text.utf8.count + text.utf8.count < MessageContent.textBytesMax {
+        if draft.blocks.all.isEmpty, draft.post.text.utf8.count + text.utf8.count < MessageContent.textBytesMax {
             draft.post.text += (draft.post.text.isEmpty ? "" : "\n") + text
         } else {
             draft.post.continuations.append(HookPost(text))
