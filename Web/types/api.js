@@ -128,7 +128,7 @@
  *   message_id: string | null,
  *   read: boolean,
  *   text?: string,
- *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "call" | "provisioning_stopped" | "script_token" | "report" | "approval" | "hold_released" | "hold_ending" | "server_fault",
+ *   type: "mention" | "direct" | "thread" | "reminder" | "scheduled_failed" | "keyword" | "message" | "call" | "provisioning_stopped" | "script_token" | "report" | "approval" | "hold_released" | "hold_ending" | "server_fault" | "retention_shortened",
  * }} Notification
  */
 
@@ -189,6 +189,7 @@
  *   disk: { free_bytes: number, reserve: string | null, state: "ok" | "low" | "slow" | "full", total_bytes: number } | null,
  *   gossip: string,
  *   id: string,
+ *   missing_chunks?: number,
  *   name: string,
  *   state: "joining" | "active" | "draining" | "dead" | "removed",
  *   usage: { cores: number, disk_bytes: number, disk_free_bytes: number, load_percent: number } | null,

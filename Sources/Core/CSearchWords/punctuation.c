@@ -14,6 +14,8 @@ enum {
     runs_max = 3,
     group_digits = 3,
     digits_max = 15,
+    /// Fewer digits with a dash are a range or a score.
+    dashed_digits_min = 7,
 };
 
 typedef struct {
@@ -131,6 +133,23 @@ static void give_amount(Query *query) {
     for (int at = 0, bytes = (length - 1) % group_digits + 1; at < length; at += bytes, bytes = group_digits)
         give(query, at == 0 ? search_parts_anew : 0, digits + at, bytes);
     give_fraction(query, fraction, length);
+    if (fraction != NULL && fraction->bytes == 1) give(query, search_words_beside, (char[]){fraction->text[0], '0'}, 2);
+}
+
+/// `555-123-4567` is also `5551234567`, and `20260105` is `2026-01-05`. Digits alone are cut only in these two ways.
+static void give_dashed(Query *query) {
+    char digits[words_max * word_max];
+    int length = 0;
+    for (const Typed *word = query->words; word < query->words + query->count; word++) {
+        if (!is_number(&word->letters) || (length > 0 && query->text[word->start - 1] != '-')) return;
+        length += letters_copy(&word->letters, 0, word->letters.bytes, 0, digits + length);
+    }
+    if (query->count > 1 && length >= dashed_digits_min && length <= digits_max) give(query, search_parts_anew, digits, length);
+    if (query->count > 1 || (length != 8 && length != 10)) return;
+    int first = length == 8 ? 4 : 3, two = 6;
+    give(query, search_parts_anew, digits, first);
+    give(query, 0, digits + first, two - first);
+    give(query, 0, digits + two, length - two);
 }
 
 // MARK: Queries
@@ -172,5 +191,6 @@ int punctuation_readings(const char *text, int bytes, void *context, search_word
         give_unsigned(&query);
         give_runs(&query);
     }
+    give_dashed(&query);
     return query.code;
 }

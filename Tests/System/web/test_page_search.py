@@ -85,6 +85,8 @@ def test_what_was_typed_comes_first_and_shows_why(scene):
     page.until(lambda: hits(page) == ["which port?"] and not page.all(".exact-matches h2"))
     search(page, "Error: package could not be loaded")
     page.until(lambda: "Error: package could not be loaded" in hits(page)[0][:80])
+    page.find(".results a").click()
+    page.sees("Show less", ".detail .fold-toggle")
 
 
 @pytest.mark.long

@@ -29,7 +29,7 @@ package struct BestPlace: Sendable {
         for index in matches.indices {
             let place = BestPlace(matches[index...], width: width, termCount: termCount)
             if best.map({ place.isBetter(than: $0.place) }) ?? true { best = (place, index) }
-            if place.isPerfect, termCount == 1 { break }
+            if termCount == 1, matches[index].wholeTerms != 0 { break }
         }
         guard let best else { return nil }
         self = best.place
