@@ -80,4 +80,4 @@ def test_search_finds_all_controls_and_no_less_than_the_previous_release() -> No
     assert [now["exact"][order] for order in ORDERS] == [now["exact"]["queries"]] * len(ORDERS)
     worse = {(kind, order) for kind in KINDS for order in ORDERS if now[kind][order] < before[kind][order]}
     assert worse == set(), "bench/recall.py --misses lists them"
-    assert now["crowded"]["newest"] + now["lookalike"]["newest"] >= 16
+    assert [kind for kind in KINDS if now[kind]["newest"] < before[kind]["relevance"]] == []
