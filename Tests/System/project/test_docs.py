@@ -57,7 +57,7 @@ def test_the_reading_path_to_a_safe_installation_has_at_most_5_000_words():
     texts = [index.read_text()]
     for path, anchor in re.findall(r"\]\(([^)#]+)#?([^)]*)\)", "\n".join(steps)):
         text = (index.parent / path).read_text()
-        section = rf"^## {anchor.replace('-', ' ')}\n.*?(?=^## |\Z)"
+        section = rf"^## {anchor.replace('-', ',? ')}\n.*?(?=^## |\Z)"
         texts.append(re.search(section, text, re.M | re.S | re.I)[0] if anchor else text)
     assert len(texts) > 5
     assert len(" ".join(texts).split()) <= 5_000

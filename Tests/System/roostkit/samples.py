@@ -222,6 +222,12 @@ def fill(node):
     # The guest's end, the maximum and the window are too far away to change an answer.
     limits = {"retention_days_min": 30, "retention_days_max": 36_500, "delete_window_seconds": 3_650 * 86_400}
     done(ada.put("/v1/admin/settings", {"invite_right": "moderators", **limits}))
+    # A shorter retention notifies Ada, and a secured account loses its webhook.
+    olga = register(node, "olga")
+    shed = olga.channel("potting-shed")["id"]
+    done(olga.patch(f"/v1/channels/{shed}", {"retention_days": 36_000}))
+    done(olga.post("/v1/webhooks/incoming", {"channel_id": shed, "name": "door"}))
+    done(ada.post(f"/v1/admin/users/{olga.id}/secure", {"new_password": PASSWORD}))
     terms = {"role": "guest", "max_uses": 2, "channel_ids": [attic], "account_days": 3_650}
     invite = done(ada.post("/v1/admin/invites", terms))["invite"]
     visitor = {"username": "hanna", "password": PASSWORD, "invite": invite}

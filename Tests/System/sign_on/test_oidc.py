@@ -472,6 +472,19 @@ def test_unlinking_ends_the_access_tokens_of_that_provider_only(node, acme):
     assert (status(node, token), status(node, other)) == (401, 200)
 
 
+def test_securing_an_account_unlinks_the_identity_of_a_thief(node, acme):
+    ada, visitor, keycloak = somebody(node), Visitor(), node.idp["keycloak"]
+    link = visitor.request("POST", node, "/auth/identities", json={"provider": "keycloak"},
+                           headers={"Authorization": f"Bearer {ada.token}"}).json()["url"]
+    callback = keycloak.approving(sub=unique("thief"))(visitor.get(node, link).headers["location"])
+    assert visitor.get(node, callback).status_code == 303
+    body = {"new_password": "a new and long password", "keep_providers": ["acme"]}
+    assert node.admin.post(f"/v1/admin/users/{ada.id}/secure", body).status_code == 204
+    owner = sign_in(node, "acme", acme.approving(sub=ada.sub))
+    assert owner.id == ada.id
+    assert [each["provider"] for each in owner.get("/auth/identities").json()["items"]] == ["acme"]
+
+
 def test_signing_out_revokes_an_access_token(node, acme):
     ada = somebody(node)
     token, other = (acme.access_token(API, sub=ada.sub) for _ in range(2))
