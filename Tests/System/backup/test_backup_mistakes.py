@@ -73,7 +73,8 @@ def test_the_restore_names_a_webhook_as_the_client_does(two):
 
 
 def test_clusters_are_offered_in_time_order_and_chosen_by_prefix(two):
-    for options in [], ["--cluster", "0" * 32], ["--cluster", "0" * 12]:
+    assert two.new in two.archive.run("verify").stdout
+    for options in ["--cluster", "0" * 32], ["--cluster", "0" * 12]:
         said = two.archive.run("verify", *options, status=1).stderr
         assert said.index(two.old) < said.index(two.new) and two.point[:10] in said
     assert f"{two.new} has the newest point" in two.archive.run("list").stdout

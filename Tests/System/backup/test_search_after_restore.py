@@ -31,8 +31,15 @@ def old(tmp_path_factory: pytest.TempPathFactory) -> SimpleNamespace:
         room, bot = ada.channel("haystack")["id"], create_bot(ada)
         add(ada, room, bot)
         erased = ada.say(room, "needle to delete")["id"]
+
+        def post(part: int) -> None:
+            # A client that threads share may close a connection that one of them reads.
+            own = ada.on(ada.node)
+            for text in sorted(TEXTS)[part::8]:
+                own.say(room, text)
+
         with ThreadPoolExecutor(8) as pool:
-            list(pool.map(lambda text: ada.say(room, text), TEXTS))
+            list(pool.map(post, range(8)))
         take_point(ada)
     return SimpleNamespace(archive=archive, room=room, bot=bot, erased=erased)
 
