@@ -31,7 +31,8 @@ SET_ASIDE = "old=$(mktemp -u before-restore.XXXX); mv data $old; mkdir data; mv 
 _, RESTORE, START = COMMANDS["Restore the workspace"]
 RESTORE_COPY, SERVE_COPY = COMMANDS["Rehearse a restore, or make a staging copy"][0].splitlines()
 SERVICE = "set -a; . /etc/roost/roost.env; exec roost serve --data /var/lib/roost"
-# Like the real one, it passes credentials on only with -E. `roost config` and `roost backup` read the service's settings.
+# Like the real one, it passes credentials on only with -E.
+# `roost config` and `roost backup` read the service's settings.
 SUDO = """#!/bin/bash
 if [ "$1" = -E ]; then shift; else unset "${!ROOST_S3_@}" "${!AWS_@}"; fi
 if [ "$1" = -u ]; then shift 2; fi

@@ -81,7 +81,8 @@ def site(tmp_path):
         sandbox.run("cp pebble.pem a/etc/roost")
         settings = "  ROOST_CA_FILE='/etc/roost/pebble.pem'\r\nROOST_FILE_SIZE_MAX=\\\n7M\nROOST_PROXY_PASSWORD='a b$'"
         machines[0].run("cat >> /etc/roost/roost.env", settings)
-        machines[0].run(f"roost-setup {DOMAIN},old.{DOMAIN} ops@example.org {directory}", f"ada\n{PASSWORD}\n{PASSWORD}\n")
+        answers = f"ada\n{PASSWORD}\n{PASSWORD}\n"
+        machines[0].run(f"roost-setup {DOMAIN},old.{DOMAIN} ops@example.org {directory}", answers)
         machines[0].run(*commands("backup.md", "Turn on backups"))
         yield sandbox, network, *machines
 

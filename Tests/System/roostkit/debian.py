@@ -113,7 +113,9 @@ def require_debian(release: int = 12) -> None:
 
 
 @contextlib.contextmanager
-def booted(sandbox: Sandbox, package: Path | None, release: int = 12, host: str | None = None, share: Path | None = None) -> Iterator[Debian]:
+def booted(
+    sandbox: Sandbox, package: Path | None, release: int = 12, host: str | None = None, share: Path | None = None
+) -> Iterator[Debian]:
     """A fresh system with the package's file in its working directory. `share` is mounted at /mnt/backup."""
     with own_cgroups(host or "server") as cgroups:
         system = Debian(sandbox, cgroups, host)

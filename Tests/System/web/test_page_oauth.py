@@ -144,7 +144,8 @@ def test_a_client_that_only_refreshes_after_a_403_posts_if_the_person_lets_it(al
             for ticks, outcome in [(False, ("read", 403)), (True, ("read write", 200))]:
                 ask(scope)
                 assert post(allow(ticks)) == outcome
-        for scope, is_offered in [("read", False), ("openid", False), ("offline_access read", False), ("offline_access", True)]:
+        offers = {"read": False, "openid": False, "offline_access read": False, "offline_access": True}
+        for scope, is_offered in offers.items():
             ask(scope)
             assert bool(page.all(BOX)) == is_offered
 
