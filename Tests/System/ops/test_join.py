@@ -127,7 +127,8 @@ def test_one_node_grows_to_three_and_loses_the_first(site):
         assert b.attempt("curl -ks https://127.0.0.1/ready").returncode == 7
         output = b.run(JOIN)
         assert "can take over the backup" in output and "survives no failure" in output.splitlines()[-1], output
-        output = c.run(JOIN)
+        output = c.run(f"{JOIN} 2>&1")
+        assert "different cluster key" not in output, output
         assert "writes no backups" in output and "survives the loss of any one node" in output.splitlines()[-1], output
         before = b.run(f"sed -i s/PROXY_PASSWORD=.*/PROXY_PASSWORD=new/ /etc/roost/roost.env; {STATE}")
         b.run(JOIN)

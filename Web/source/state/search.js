@@ -106,7 +106,9 @@ export class Search {
     /** @type {any[]} */
     const exact = page.exact_matches ?? []
     const above = [...exact, ...this.hits.slice(0, this.exactCount)].map(({ message }) => message.id)
-    const items = [...exact, ...page.items.filter((/** @type {any} */ hit) => !above.includes(hit.message?.id))]
+    /** @type {any[]} */
+    const newest = page.items
+    const items = [...exact, ...newest.filter(({ message }) => !above.includes(message?.id))]
     await people.know(items.flatMap(({ message, file }) => peopleIn(message ?? file)))
     this.exactCount += exact.length
     this.#cursor = page.next_cursor

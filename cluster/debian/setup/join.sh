@@ -22,7 +22,8 @@ check_peers() {
     found=$(findings 'peers|options|keys' --data "$work/data" --cluster-key-file "$work/cluster.key" --seeds "$1")
     awk '$1 == "ok" && $2 == "peers" && $5 == "node" { print $3 }' <<<"$found" | grep . ||
         refuse "no node of the cluster responds:"$'\n'"$(grep -v ^ok <<<"$found")"
-    grep ^FAIL <<<"$found" | sed -E 's/^\S+ +\S+ +/Warning: /' >&2 || true
+    # The check also dials this machine's own node, which still has another key.
+    grep ^FAIL <<<"$found" | grep -wFf <(tr , '\n' <<<"$1") | sed -E 's/^\S+ +\S+ +/Warning: /' >&2 || true
 }
 
 # The peer port does not tell the time, so this asks a seed's client port.
@@ -37,7 +38,7 @@ check_clock() {
     elif [ $(($(fact TIME) - $(date +%s))) -gt 5 ]; then
         refuse "this machine's clock is behind the time at which the join file was written; run a time service."
     elif [ "$(timedatectl show --value --property NTPSynchronized 2>&1)" != yes ]; then
-        echo "Warning: this machine's clock is not synchronized, and $seed does not tell its time."
+        echo "Warning: this machine's clock is not synchronized, and $seed does not tell its time. Run a time service."
     fi
 }
 
@@ -143,6 +144,9 @@ archive_problem() {
 plan_backup() {
     local archive problem
     archive=$(shared ROOST_BACKUP_TO)
+    if [ -z "$archive$(setting ROOST_BACKUP_TO)" ]; then
+        backup_note="This node writes no backups, because the join file names none. To change that, join again with a newer file."
+    fi
     [ -n "$archive" ] && [ "$archive" != "$(setting ROOST_BACKUP_TO)" ] || return 0
     problem=$(archive_problem)
     if [ -n "$problem" ]; then
@@ -229,7 +233,10 @@ join_cluster() {
     if [ "$state" != member ] || [ -e $joining ]; then
         install -D -o roost -g roost /dev/null $joining
         systemctl stop roost
-        [ "$state" != empty ] || set_aside
+        if [ "$state" = empty ]; then
+            set_aside
+            echo "That workspace had no accounts, so you can delete the folder."
+        fi
         install_secret "$work/cluster.key" /etc/roost/cluster.key
         use_settings "$work/first.env"
         echo "Joining as $(setting ROOST_PEER_ADVERTISE). The other nodes must reach that TCP port."
@@ -240,7 +247,7 @@ join_cluster() {
     if [ "$(assignments | sort)" != "$(settings=$work/final.env assignments | sort)" ]; then
         [ -e $joining ] || require_safe_restart
         use_settings "$work/final.env"
-        echo "Joined. Restarting the node with the settings for clients and backups."
+        echo "Joined. Restarting the node with the remaining settings."
         restart_node
     fi
     rm -f $joining
