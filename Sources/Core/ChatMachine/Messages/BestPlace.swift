@@ -46,6 +46,8 @@ package struct BestPlace: Sendable {
     private init(_ matches: ArraySlice<Match>, width: Int, termCount: Int) {
         var all: Match = matches[matches.startIndex]
         var (end, between, gaps): (Int, Int, Int) = (all.words.upperBound, 0, 0)
+        // It ends where the last term begins, so that a short term does not beat a phrase.
+        var span: Int = 0
         for match in matches.dropFirst() {
             guard match.words.lowerBound < all.words.lowerBound + width, all.wholeTerms.nonzeroBitCount < termCount
             else { break }
@@ -54,11 +56,11 @@ package struct BestPlace: Sendable {
             guard match.terms & ~all.terms != 0 || match.wholeTerms & ~all.wholeTerms != 0 else { continue }
             all.terms |= match.terms
             all.wholeTerms |= match.wholeTerms
-            all.words = all.words.lowerBound..<end
+            span = match.words.lowerBound - all.words.lowerBound
             gaps = between
         }
         self.bytes = all.bytes
         self.isPerfect = all.wholeTerms.nonzeroBitCount == termCount && gaps == 0
-        self.rank = (all.terms.nonzeroBitCount, all.wholeTerms.nonzeroBitCount, -gaps, -all.words.count)
+        self.rank = (all.terms.nonzeroBitCount, all.wholeTerms.nonzeroBitCount, -gaps, -span)
     }
 }

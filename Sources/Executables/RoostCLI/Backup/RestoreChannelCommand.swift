@@ -17,7 +17,7 @@ struct RestoreChannelCommand: AsyncParsableCommand {
         discussion: """
             Sign in as for 'roost ctl', and with --user if the archive is on a share that refuses root. \
             The copy is private, and you are its only member. Without --at, it takes the \
-            last point before the channel was deleted or its retention was shortened. It shows a preview, and asks \
+            last point before the channel was deleted or its retention was shortened. It shows a preview. At a terminal, it asks \
             before it writes. If it is interrupted, the same command continues it.
             """)
 
