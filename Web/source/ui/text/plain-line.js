@@ -22,6 +22,7 @@ function formattedPieces(message, from, to, matches) {
   const pieces = []
   let at = from
   for (const { offset, length } of matches) {
+    if (offset < from) continue
     if (offset >= to) break
     const end = Math.min(offset + length, to)
     pieces.push(...part(at, offset), element("mark", {}, part(offset, end)))
