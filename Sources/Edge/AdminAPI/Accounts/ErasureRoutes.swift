@@ -100,7 +100,8 @@ extension RouteDoc {
             """)
 
     fileprivate static let deleteChannel = RouteDoc(
-        "deleteChannel", .administration, "Delete a channel with its messages and files. This cannot be undone.",
+        "deleteChannel", .administration,
+        "Delete a channel with its messages and files. Only a backup can bring it back.",
         [.channel], body: .confirmation, answers: [.noContent],
         refusals: [.passwordRequired, .onHold, .unsupportedVersion],
         details: .init(subject: "channel", forbidden: "Administrators can delete channels, but no direct messages."),

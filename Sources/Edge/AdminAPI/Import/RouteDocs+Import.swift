@@ -80,8 +80,8 @@ extension RouteDoc {
         .optional(
             "restored_from",
             .described(
-                .object([.init("channel_id", .id(ChannelID.self)), .init("point", Self.importTime)]),
-                "The channel and the restore point of which this is a copy, for the audit log.")),
+                .object([.optional("channel_id", .id(ChannelID.self)), .optional("point", Self.importTime)]),
+                "The channel and the restore point of which this is a copy, for the audit log. Give both.")),
     ]
     private static let directChannelToImport: [Schema.Field] = [
         .init("type", .choice(["direct", "group"])),

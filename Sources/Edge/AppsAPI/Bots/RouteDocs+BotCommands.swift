@@ -8,7 +8,7 @@ extension RouteDoc {
     private static let name = Schema.Field("name", .text(pattern: "^[a-z0-9_-]{1,\(BotCommand.nameBytesMax)}$"))
 
     static let putBotCommands = RouteDoc(
-        "putBotCommands", .bots, "Replace a bot's slash commands. Allowed for the bot and its owner.",
+        "putBotCommands", .bots, "Replace a bot's slash commands. Allowed for the bot, its owner and administrators.",
         [.path("id", .id(UserID.self), "The bot.")],
         body: .json([
             .init(

@@ -19,7 +19,7 @@ extension RouteDoc {
         details: .init(subject: "channel", forbidden: "You must be a member of the channel to start a call in it."),
         description: """
             It posts a message with a plain text and the attachment `{"type":"call"}`, whose thread is the \
-            call's chat. Anybody can post such an attachment, so show the text if the call is not found. A \
+            call's chat. An old message may have a forged one, so show the text if the call is not found. A \
             `link` call needs the setting `meeting_url` (409 `conflict`).
 
             The channel event `call.updated` follows the start, each join and leave, and the end.
