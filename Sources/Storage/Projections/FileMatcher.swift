@@ -14,17 +14,18 @@ struct FileMatcher {
 
     private typealias Term = (readings: TermReadings, marks: SearchMarks)
 
-    /// The longest first, as the likeliest to be rare.
-    private let terms: [Term]
+    private let query: [SearchTerm]
+    /// The longest first, as the likeliest to be rare. Most pages have no file, and never need them.
+    private lazy var terms: [Term] = TermReadings.all(of: self.query).filter { !$0.term.isExcluded }
+        .sorted { $0.term.words.text.utf8.count > $1.term.words.text.utf8.count }
+        .map { ($0, SearchMarks(readings: [$0])) }
     private var passages: FilePassages = FilePassages()
     private var bytesLeft: Int
     /// Takes over in a search for files.
     private var verifier: FileVerifier?
 
     init(_ request: SearchRequest, bytesMax: Int = Self.bytesMax) {
-        let wanted = TermReadings.all(of: request.terms).filter { !$0.term.isExcluded }
-        self.terms = wanted.sorted { $0.term.words.text.utf8.count > $1.term.words.text.utf8.count }
-            .map { ($0, SearchMarks(readings: [$0])) }
+        self.query = request.terms
         self.bytesLeft = bytesMax
         self.verifier = request.filters.isForFiles ? FileVerifier(request) : nil
     }
@@ -32,7 +33,7 @@ struct FileMatcher {
     /// The files that have the most telling term: one that the message's own text lacks, if there is one.
     mutating func matches(in message: MessageView, _ db: Database) throws -> [FileMatch] {
         if let found = try self.verifier?.matches(in: message, db) { return found }
-        guard !self.terms.isEmpty, !message.content.files.isEmpty else { return [] }
+        guard !message.content.files.isEmpty, !self.terms.isEmpty else { return [] }
         let lacking = self.terms.filter { $0.marks.ranges(in: message.content.text).isEmpty }
         let inside = try self.matches(inside: message, lacking: lacking, db)
         guard inside.isEmpty else { return inside }

@@ -84,8 +84,7 @@ enum SearchTodo {
 
     /// How often it was noted since it was last taken away; nil when it was not.
     static func count(of mark: Mark, _ db: Database) throws -> Int64? {
-        try Int64.fetchOne(
-            db.cachedStatement(sql: "SELECT count FROM search_todo WHERE place = ?"), arguments: [mark.rawValue])
+        try db.cachedStatement(sql: "SELECT count FROM search_todo WHERE place = ?").step(mark.rawValue) { $0(0) }
     }
 
     static func remove(_ mark: Mark, _ db: Database) throws {
@@ -93,8 +92,7 @@ enum SearchTodo {
     }
 
     static func has(_ mark: Mark, _ db: Database) throws -> Bool {
-        try Row.fetchOne(
-            db.cachedStatement(sql: "SELECT 1 FROM search_todo WHERE place = ?"), arguments: [mark.rawValue]) != nil
+        try Self.count(of: mark, db) != nil
     }
 
     /// What comes next: messages before what was trimmed.
