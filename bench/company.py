@@ -7,6 +7,37 @@
 The data is the sample workspace (sample/README.md). Everybody is in #general. Up to --connected people have signed in,
 and each of them is in about 30 channels of 80. CPU is that of all nodes, for one request at a time. With --keep,
 the data is made once in DIR, and later runs start from a copy of it.
+
+It imports a year with 100,000 messages (`--messages`). The people who connect sign in through an OpenID provider of
+its own, so a sign-up is a whole sign-on flow and hashes no password. Requests and sockets use that provider's access
+tokens.
+
+Each connected person is in about 30 channels and watches the presence of 30 others. A connect includes the lists that
+the web client asks for. The row "as the web client sends it" is the sample's live traffic outside #general, so it
+includes a message's share of reactions, edits, deletions and files.
+
+Both rows of messages count until SQLite and the search index have every message. A `--chat-seconds` below the default
+of 50 overstates the cost. During each large event, ten other people post 20 messages a second, and the rows show the
+slowest.
+
+--rows:
+  mention  One `@channel` in #general.
+  bulk     1,000 people sign up, 16 at a time, and join the default channel.
+  imports  2,000 accounts, and a channel with 20,000 messages and every connected person.
+  storm    All sockets break at once. Each client gives an attempt four seconds, and repeats it with the web client's
+           pauses.
+
+The rows day and steps show what more nodes give. With `--against PROGRAM`, an earlier release makes the data and runs
+first, so both programs have the same placement of shards. It needs `ss` from iproute2.
+
+The people are spread over all nodes, and send five messages a second (`--day-rate`) at random times. Of these, 60%
+are replies, 80% get a reaction and 8% are edited. Each message brings nine read markers, half a second later and 8 ms
+apart. For each there are also five typing notes, one token renewal, two opened channels, 0.3 connects and 0.1
+searches. These last numbers are estimates.
+
+`day` has the costs for each message, until SQLite has every row. `steps` runs some of the parts alone, subtracts the
+cost of silence, and does not wait for their rows. Packets are TCP segments with data between nodes. Written bytes
+omit the zeros of new log segments.
 """
 
 import argparse

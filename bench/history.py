@@ -1,7 +1,27 @@
 #!/usr/bin/env python3
 """What age costs: two nodes with the same daily activity, one with ten times the messages, files and conversations.
 
-Both run at the same time and take turns, so the ratios are the result. README.md describes the rows."""
+Both run at the same time and take turns, so the ratios are the result.
+
+It fills two single nodes with 200 people and 100 channels. A year has a million messages, their files, and 20,000
+silent direct conversations with former colleagues. A twentieth of these are Ben's, whose requests are measured. The
+second node has ten times the age of the first. Both run at once and take turns.
+
+--parts:
+  routes                   Each reading route, and a connect of a web client that has its channels stored
+  start                    A restart, with the files in the page cache. Memory is `RssAnon`.
+  client                   A reaction, a message, an edit and a draft. One node has no hops: see `company.py`.
+  erasure, expiry          One change, and the five minutes until its checkpoint. "Written" counts all write calls,
+                           also those of the log.
+  backup                   The first backup, and one more restore point
+  export, scrub, snapshot  Jobs that must read everything. Somebody posts ten messages a second meanwhile.
+
+The first three are the default. A request's row has the node's CPU time for a *first look*, and the median of five
+repeats. Before a first look, the benchmark moves the node's monotonic clock until old pages have left memory. That
+needs `cc`; `--wait` really waits. Each new GET route needs a request in `history_routes.py`.
+
+The default size needs about 4 GB of disk.
+"""
 
 import argparse
 import contextlib

@@ -1,7 +1,24 @@
 #!/usr/bin/env python3
 """What a company's busiest minutes cost on three nodes, when each person runs the web client's real state.
 
-For an earlier release, name its program in ROOST_BIN and its folder Web in --web. bench/README.md describes the scenes.
+For an earlier release, name its program in ROOST_BIN and its folder Web in --web.
+
+It connects 300 copies of the web client's state to three nodes without rate limits. Unlike the crowd of `company.py`,
+they respond to events. Each inbox has 1,000 entries that were read in their channel. The copies have no views and no
+store, so the figures lack the requests of views, system notifications and pictures.
+
+--scenes:
+  monday     Everybody connects with an empty device. An event is a connect.
+  day        The sample's live traffic, with two messages a second. An event is a message.
+  thread     Half of the people follow a thread that gets a reply a second. Nobody has it open. An event is a reply.
+  alerts     One account posts five `@channel` a second. An event is a message.
+  all_hands  Everybody has #general open, where an `@channel` gets ten reactions a second. An event is a reaction.
+  restart    A node starts again, and its clients return to it. An event is a connect.
+
+The recovery ends when everybody is connected, few requests are open, and the nodes use under a quarter of a core. The
+figures include it and 11 calm seconds, but not what a client puts off for longer. CPU is what exceeds that of nodes
+with only the bystander, who writes in a private channel. A wrong badge is an Inbox count that differs from the
+server's at the end.
 """
 
 import argparse
@@ -220,7 +237,7 @@ def print_table(scenes: dict[str, Figures]) -> None:
 
 
 def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--clients", type=int, default=300)
     parser.add_argument("--inbox", type=int, default=1000, help="entries in each inbox, all read in their channel")
     parser.add_argument("--messages", type=int, default=10_000, help="of the sample's history")

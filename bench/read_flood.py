@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
-"""What one node on one core does with five times the reads that it can serve, and how soon it is calm again."""
+"""What one node on one core does with five times the reads that it can serve, and how soon it is calm again.
+
+The flood lasts 12 seconds. The node is calm when all reads have their response and it uses under a quarter of the
+core.
+"""
 
 import argparse
 import os
@@ -39,7 +43,7 @@ def measure(name: str, node: Node, flood: Flood, factor: float) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--factor", type=float, default=5, help="the offered rate as a multiple of the capacity")
     factor = parser.parse_args().factor
     with Cluster(1) as cluster:

@@ -5,6 +5,13 @@
 
 Each program gets the set in recall_set/ on a node of its own, and is asked as the web client asks.
 A model wrote the set and labelled it. No person has checked the labels.
+
+The set is small and mostly made of hard cases, so it compares programs. It does not predict how often real searches
+succeed. It includes typos and synonyms, which Roost does not match. Exact matches count as rows. Making the files
+needs LibreOffice.
+
+A long test compares each kind with `previous.json`. After a release or a change of the set, run `recall.py PREVIOUS
+--record`.
 """
 
 import argparse

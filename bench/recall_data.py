@@ -1,4 +1,13 @@
-"""Reads the test set in `recall_set/`. README.md describes its format."""
+"""Reads the test set in `recall_set/`.
+
+It has one file for each language, with one message on each line, oldest first. Indented lines belong to the message
+above:
+
+  ? KIND QUERY       A query that means this message or its file.
+  @ NAME [ENCODING]  A file, which is made when the benchmark runs
+  | TEXT             A line, row or slide of that file. `;` separates cells, `{…}` is bold, and `...` is 430 kB of a
+                     log.
+"""
 
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -1,7 +1,20 @@
 #!/usr/bin/env python3
 """The headline figures of this build (ROOST_BIN) and of the previous release, measured in turns.
 
-It marks what is more than a tenth worse. README.md describes the rows."""
+It marks what is more than a tenth worse.
+
+--rows:
+  idle                   CPU and memory of three nodes with 1,000 channels, and of NATS with one stream
+  delivery               From a send until a reader on each node has it, at 20 a second with random gaps. CPU includes
+                         idle use.
+  sends                  The case `a16k`, for long enough to include the search index. It needs `roost-load` beside
+                         the program, or `ROOST_LOAD`.
+  threads, ready, start  One node with the sample and 1,000 silent conversations, measured as in `history.py`
+  size                   The program's file
+
+The default form reports the median of three runs. `--form short` makes one shorter run, so repeat a marked row before
+you believe it. Keep the nodes on a disk: on a tmpfs, fsync costs them nothing.
+"""
 
 import argparse
 import hashlib

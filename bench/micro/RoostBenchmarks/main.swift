@@ -1,7 +1,7 @@
 import Foundation
 import Logging
 
-// docs/internals/performance.md has the command and the figures.
+// bench/README.md has the command.
 let arguments = CommandLine.arguments.dropFirst()
 guard arguments.isEmpty || (arguments.count == 2 && arguments.first == "--filter") else {
     FileHandle.standardError.write(Data("usage: roost-benchmarks [--filter text]\n".utf8))
