@@ -10,7 +10,6 @@ from urllib.parse import quote
 import pytest
 from roostkit import factors, mail, rot, sample_fourth
 from roostkit.archives import Archive, take_point
-from roostkit.browser import DRIVER
 from roostkit.lived_in import lived_in
 from roostkit.load import Writers, until
 from roostkit.metrics import metric
@@ -116,6 +115,35 @@ class Workspace:
             return leaders[0] is directory and set(leaders) == set(self.cluster.nodes)
 
         until(are_spread, 90, "leaders on every node")
+
+
+class OldTab(Tour):
+    """A tab that loaded the previous release's web client, and that nobody reloads during the upgrade."""
+
+    def open_channel(self, workspace):
+        self.workspace, self.channel, self.texts = workspace, workspace.channel(), []
+        name = unique("tab")
+        ok(register(workspace.cluster.nodes[0], name).post(f"/v1/channels/{self.channel}/join"))
+        self.enter(name)
+        self.go(f"#/c/{self.channel}")
+        self.execute_script("window.isFirstLoad = true")
+        self.converse()
+
+    def converse(self):
+        received, sent = unique("to the tab "), unique("from the tab ")
+        self.workspace.ada.say(self.channel, received)
+        self.sees(received, "[role=log]")
+        self.write(sent)
+        self.texts += [received, sent]
+        assert [message["text"] for message in self.workspace.ada.history(self.channel)] == self.texts
+
+    def reload_with_draft(self):
+        assert self.execute_script("return window.isFirstLoad")
+        field = ".channel .composer textarea"
+        self.find(field).send_keys("half a thought")
+        self.driver.refresh()
+        self.until(lambda: self.find(field).get_property("value") == "half a thought", "the draft is back")
+        self.sees(self.texts[-1], "[role=log]")
 
 
 def receive(socket, kind):
@@ -327,18 +355,23 @@ def use_other_features(workspace, node, other):
     ok(factors.Passkey().enrol(carl).sign_in(other))
 
 
+@pytest.mark.usefixtures("chromium")
 def test_a_rolling_upgrade_from_the_previous_release():
-    with PushService() as service, Cluster(3, [*OPTIONS, "--webhook-allow", service.allowed]) as cluster:
+    with contextlib.ExitStack() as stack:
+        service = stack.enter_context(PushService())
+        cluster = stack.enter_context(Cluster(3, [*OPTIONS, "--webhook-allow", service.allowed]))
         workspace = Workspace(cluster, service)
         until(lambda: set(workspace.leaders()) == set(cluster.nodes), 90, "leaders on every node")
         directory = workspace.leaders()[0]
         first, last = cluster.others(directory)
+        tab = stack.enter_context(OldTab(first.http, {}))
+        tab.open_channel(workspace)
 
         workspace.restart(first, None)
         workspace.wait_for_leaders(directory)
         use_mixed_cluster(workspace)
-        if DRIVER:
-            use_web_client(workspace, first)
+        tab.converse()
+        use_web_client(workspace, first)
 
         workspace.restart(directory, None)
         workspace.wait_for_leaders(directory)
@@ -347,6 +380,7 @@ def test_a_rolling_upgrade_from_the_previous_release():
         workspace.restart(first, OLD)
         workspace.wait_for_leaders(directory)
         use_mixed_cluster(workspace, rolled_back=first)
+        tab.converse()
 
         for node in (first, last):
             workspace.restart(node, None)
@@ -357,6 +391,8 @@ def test_a_rolling_upgrade_from_the_previous_release():
             assert scrub["ok"] > 0 and scrub["repaired"] == scrub["conflict"] == scrub["pending"] == 0, scrub
         assert all(has_checksums(file) for node in cluster.nodes for file in (node.data / "shards").glob("*.sqlite"))
         assert sum(metric(node, "roost_scrub_mismatches_total") for node in cluster.nodes) == 0
+        tab.converse()
+        tab.reload_with_draft()
         use_other_features(workspace, first, last)
         for node in cluster.nodes:
             workspace.check_messages(workspace.ada.on(node))

@@ -1,8 +1,13 @@
 """What earlier versions stored and promised: samples of their data open and answer as they did, and the routes, fields,
 events and options that people rely on are there. record.py records both."""
+import json
+
 import pytest
 
 from roostkit import promises, sample_fourth, samples
+from roostkit.nodes import binary
+from roostkit.releases import data_version
+from roostkit.rights import ok
 
 
 @pytest.fixture(scope="module")
@@ -27,6 +32,22 @@ def test_what_format_4_stored_still_works(from_log):
     with samples.opened("format-4", from_log) as (node, then, now):
         assert [line for question in then for line in samples.lost(then[question], now[question], question)] == []
         sample_fourth.check(node, samples.kept(node))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", samples.names()[:-1])
+def test_a_single_node_skips_releases_and_finalizes_once(name):
+    with samples.opened(name) as (node, then, _):
+        password, kept = json.loads((node.folder / samples.ANSWERS).read_text())["password"], samples.kept(node)
+        ada = samples.sign_in(node, "ada", password, kept)
+        ok(ada.post("/v1/cluster/upgrade/finalize"))
+        assert ok(ada.get("/v1/cluster"))["versions"]["active"] == data_version(binary())
+        node.terminate()
+        node.start().wait_ready()
+        # Data version 6 revokes the open invites, as the changelog says, and finalizing adds to the audit log.
+        questions = [question for question in then if "/admin/invites" not in question and "/audit" not in question]
+        now = samples.answers(node, questions, password, kept)
+        assert [line for each in questions for line in samples.lost(then[each], now[each], each)] == []
 
 
 def test_every_promise_is_kept(readings):

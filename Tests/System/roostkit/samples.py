@@ -91,14 +91,16 @@ def wait_for_search(person, path):
     load.until(lambda: person.get(path).status_code != 503, 60, "the search index")
 
 
+def sign_in(node, name, password, kept):
+    if passkey := kept and kept["passkeys"].get(name):
+        return factors.session(node, sample_fourth.import_passkey(passkey).sign_in(node))
+    return login(node, name, password)
+
+
 def answers(node, questions, password=PASSWORD, kept=None):
     """What the node answers to each question: a name and a path, or `events CHANNEL AFTER LIMIT`."""
-    def sign_in(name):
-        if passkey := kept and kept["passkeys"].get(name):
-            return factors.session(node, sample_fourth.import_passkey(passkey).sign_in(node))
-        return login(node, name, password)
-
-    people = {name: sign_in(name) for name in sorted({question.split()[0] for question in questions})}
+    names = sorted({question.split()[0] for question in questions})
+    people = {name: sign_in(node, name, password, kept) for name in names}
     given = {}
     for question in questions:
         name, path, *rest = question.split(" ")
