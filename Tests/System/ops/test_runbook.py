@@ -35,7 +35,7 @@ FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.M | re.S)
 # These build the program, so no test can run them.
 TOOLS = {"scripts/setup", "scripts/build release"}
 # These are names, not commands.
-UNCHECKED = {"roost serve", "roost node reset-password"}
+UNCHECKED = {"roost serve", "roost node reset-password", "roost key new"}
 
 
 def commands():
