@@ -66,7 +66,7 @@ import Testing
         guard let resolved = realpath(#filePath, nil) else { return nil }
         defer { free(resolved) }
         let parts = String(cString: resolved).split(separator: "/", omittingEmptySubsequences: false)
-        return (parts.dropLast(4) + ["docs", "internals", "wal.md"]).joined(separator: "/")
+        return (parts.dropLast(4) + ["docs", "internals", "wal-faults.md"]).joined(separator: "/")
     }
 
     private static func read(_ path: String) -> String? {

@@ -77,6 +77,7 @@ def refusals(record: Record) -> Iterator[str]:
 
 
 def markers(record: Record) -> Iterator[str]:
+    """A read marker never moves back."""
     for operation in record.operations:
         if operation.kind == "mark" and operation.ok:
             channel, seq = operation.response["channel_id"], operation.response["read_seq"]
@@ -101,6 +102,7 @@ def of_each_node(rule: Callable[[Snapshot], Iterator[str]]) -> Rule:
 
 
 def replicas(record: Record) -> Iterator[str]:
+    """All nodes agree. The next five rules require each copy to follow from the channels' messages and members."""
     for other in record.snapshots[1:]:
         first = record.snapshots[0]
         for id in sorted({*first.channels, *other.channels}):
@@ -169,6 +171,7 @@ def webhooks(record: Record) -> Iterator[str]:
 
 
 def names(record: Record) -> Iterator[str]:
+    """No two channels have one name, and a name that nothing has can be taken."""
     yield from (f"nothing has the name {name}, but it cannot be taken" for name in record.reserved)
     for snapshot in record.snapshots[:1]:
         holders = Counter(channel.name for channel in snapshot.channels.values() if channel.name)
@@ -192,6 +195,7 @@ def open_sockets(record: Record) -> Iterator[str]:
 
 
 def event_order(record: Record) -> Iterator[str]:
+    """A socket gets each event once and in order."""
     for connection in record.connections:
         yield from (f"the socket of {connection.user} at {connection.node}: {line}" for line in connection.disorder)
 
