@@ -36,7 +36,7 @@ def test_what_format_4_stored_still_works(from_log):
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", samples.names()[:-1])
-def test_a_single_node_skips_releases_and_finalizes_once(name):
+def test_a_single_node_skips_releases_and_finalizes_once(readings, name):
     with samples.opened(name) as (node, then, _):
         password, kept = json.loads((node.folder / samples.ANSWERS).read_text())["password"], samples.kept(node)
         ada = samples.sign_in(node, "ada", password, kept)
@@ -46,6 +46,9 @@ def test_a_single_node_skips_releases_and_finalizes_once(name):
         node.start().wait_ready()
         # Data version 6 revokes the open invites, as the changelog says, and finalizing adds to the audit log.
         questions = [question for question in then if "/admin/invites" not in question and "/audit" not in question]
+        # Data version 4 replaces the built-in table of emoji.
+        if emoji := then.get("ben /v1/emoji"):
+            emoji["standard"] = readings[samples.names()[-1]][0]["ben /v1/emoji"]["standard"]
         now = samples.answers(node, questions, password, kept)
         assert [line for each in questions for line in samples.lost(then[each], now[each], each)] == []
 
