@@ -15,7 +15,8 @@ package struct PreviewTool: Sendable {
     /// As `missing`, but without libzip, which `roost ctl` needs too.
     package static var missingForSearch: [PreviewTool] {
         [
-            PreviewTool(package: "libexpat1", purpose: "office files") { OfficeFile.hasXMLLibrary }
+            PreviewTool(package: "libexpat1", purpose: "office files") { OfficeFile.hasXMLLibrary },
+            PreviewTool(package: "libuchardet0", purpose: "some legacy encodings") { Uchardet() != nil },
         ].filter { !$0.isInstalled() }
     }
 

@@ -17,8 +17,10 @@ import WebText
             ([0xE9, 0xF8, 0xE5, 0xF9, 0xEC, 0xE9, 0xED], "ירושלים"),
             ([0xB1, 0xB1, 0xBE, 0xA9, 0xB9, 0xAB, 0xCB, 0xBE], "北京公司"),
         ] as [([UInt8], String)])
-    func `the encoding is detected`(bytes: [UInt8], text: String) {
+    func `the encoding is detected, also without uchardet`(bytes: [UInt8], text: String) {
         #expect(self.read(bytes) == text)
+        let decoded = EncodingDetector(library: nil).encoding(of: bytes).decode(bytes) ?? []
+        #expect(String(decoding: decoded, as: UTF8.self).drop { $0 == "\u{FEFF}" } == text)
     }
 
     @Test(arguments: [

@@ -3,11 +3,15 @@ import WebText
 
 /// Finds the encoding of a text that does not name it.
 ///
-/// Libraries such as uchardet need a few sentences, and a table from a spreadsheet may have three words. So each reading is
-/// scored by the letters of the languages that use its encoding.
+/// uchardet needs a few sentences, and a table from a spreadsheet may have three words. So each reading is scored by the
+/// letters of the languages that use its encoding, and uchardet's choice counts as further evidence.
 struct EncodingDetector {
     private static let sampleBytesMax = 4_096
     private static let wordBytesMax = 256
+    /// What uchardet's choice is worth.
+    private static let libraryBits = 4.0
+
+    var library = Uchardet()
 
     /// - Parameter declared: what the text says of itself, which is often wrong about UTF-8.
     func encoding(of bytes: [UInt8], declared: PageEncoding? = nil) -> PageEncoding {
@@ -25,13 +29,14 @@ struct EncodingDetector {
     }
 
     private func likeliest(_ sample: [UInt8], mayBeUTF8: Bool) -> PageEncoding {
+        let chosen = self.library?.encoding(of: sample)
         var readings: [PageEncoding: [Language.Sign]] = [:]
         var best = (encoding: PageEncoding.western, bits: Double.infinity)
         for language in Language.all {
             for (encoding, prior) in language.encodings + (mayBeUTF8 ? [(.utf8, -12)] : []) {
                 guard let text = readings[encoding] ?? Self.signs(sample, encoding) else { continue }
                 readings[encoding] = text
-                let bits = prior + language.bits(of: text)
+                let bits = prior + language.bits(of: text) - (encoding == chosen ? Self.libraryBits : 0)
                 if bits < best.bits { best = (encoding, bits) }
             }
         }
