@@ -8,11 +8,11 @@ The data is the sample workspace (sample/README.md). Everybody is in #general. U
 and each of them is in about 30 channels of 80. CPU is that of all nodes, for one request at a time. With --keep,
 the data is made once in DIR, and later runs start from a copy of it.
 
-It imports a year with 100,000 messages (`--messages`). The people who connect sign in through an OpenID provider of
+The history is a year of 100,000 messages (`--messages`). The people who connect sign in through an OpenID provider of
 its own, so a sign-up is a whole sign-on flow and hashes no password. Requests and sockets use that provider's access
 tokens.
 
-Each connected person is in about 30 channels and watches the presence of 30 others. A connect includes the lists that
+Each connected person watches the presence of 30 others. A connect includes the lists that
 the web client asks for. The row "as the web client sends it" is the sample's live traffic outside #general, so it
 includes a message's share of reactions, edits, deletions and files.
 

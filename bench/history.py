@@ -3,9 +3,9 @@
 
 Both run at the same time and take turns, so the ratios are the result.
 
-It fills two single nodes with 200 people and 100 channels. A year has a million messages, their files, and 20,000
+Each is a single node with 200 people and 100 channels. A year has a million messages, their files, and 20,000
 silent direct conversations with former colleagues. A twentieth of these are Ben's, whose requests are measured. The
-second node has ten times the age of the first. Both run at once and take turns.
+second node has ten times the age of the first.
 
 --parts:
   routes                   Each reading route, and a connect of a web client that has its channels stored

@@ -3,7 +3,7 @@
 
 For an earlier release, name its program in ROOST_BIN and its folder Web in --web.
 
-It connects 300 copies of the web client's state to three nodes without rate limits. Unlike the crowd of `company.py`,
+300 copies of the web client's state connect to three nodes without rate limits. Unlike the crowd of `company.py`,
 they respond to events. Each inbox has 1,000 entries that were read in their channel. The copies have no views and no
 store, so the figures lack the requests of views, system notifications and pictures.
 

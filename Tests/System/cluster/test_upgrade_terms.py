@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from roostkit import factors, folders, sample_fourth, samples
+from roostkit import folders, samples
 from roostkit.lived_in import lived_in
 from roostkit.load import until
 from roostkit.metrics import metric
@@ -86,9 +86,7 @@ def test_no_term_of_an_erased_text_stays_after_a_rollback_or_in_the_middle_of_th
 def test_a_stored_sample_is_searchable_by_parts_after_finalize(name):
     with samples.opened(name) as (node, _, _):
         stored = json.loads((node.folder / samples.ANSWERS).read_text())
-        passkey = stored.get("kept", {}).get("passkeys", {}).get("ada")
-        signed_in = passkey and sample_fourth.import_passkey(passkey).sign_in(node)
-        ada = factors.session(node, signed_in) if passkey else login(node, "ada", stored["password"])
+        ada = samples.sign_in(node, "ada", stored["password"], stored.get("kept"))
         whole = found(ada, '"corrected"')
         assert whole
         # The newest sample has its data version already.

@@ -40,17 +40,21 @@ def test_a_single_node_skips_releases_and_finalizes_once(readings, name):
     with samples.opened(name) as (node, then, _):
         password, kept = json.loads((node.folder / samples.ANSWERS).read_text())["password"], samples.kept(node)
         ada = samples.sign_in(node, "ada", password, kept)
+        # Data version 6 revokes the open invites, as the changelog says.
+        if ok(ada.get("/v1/cluster"))["versions"]["active"] < 6 and "ada /v1/admin/invites" in then:
+            then["ada /v1/admin/invites"]["items"] = []
         ok(ada.post("/v1/cluster/upgrade/finalize"))
         assert ok(ada.get("/v1/cluster"))["versions"]["active"] == data_version(binary())
         node.terminate()
         node.start().wait_ready()
-        # Data version 6 revokes the open invites, as the changelog says, and finalizing adds to the audit log.
-        questions = [question for question in then if "/admin/invites" not in question and "/audit" not in question]
         # Data version 4 replaces the built-in table of emoji.
         if emoji := then.get("ben /v1/emoji"):
             emoji["standard"] = readings[samples.names()[-1]][0]["ben /v1/emoji"]["standard"]
-        now = samples.answers(node, questions, password, kept)
-        assert [line for each in questions for line in samples.lost(then[each], now[each], each)] == []
+        now = samples.answers(node, then, password, kept)
+        # Finalizing adds entries to the audit log, which lists the newest first.
+        for audit in (question for question in then if "/audit" in question):
+            now[audit]["items"] = now[audit]["items"][-len(then[audit]["items"]):]
+        assert [line for each in then for line in samples.lost(then[each], now[each], each)] == []
 
 
 def test_every_promise_is_kept(readings):
