@@ -382,7 +382,13 @@ def test_what_is_one_persons_own_is_nobody_elses(cluster, world):
     announced = ada.post("/v1/files", {"name": f"{SECRET}.txt", "size": 1, "channel_id": place.channel})
     own = ("/v1/scheduled", "/v1/reminders", "/v1/users/me/drafts", "/v1/notifications", "/auth/sessions",
            "/v1/users/me/settings", "/v1/bots", "/v1/webhooks/outgoing")
-    before = [ada.get(path).json() for path in own]
+
+    def lists_of(person):
+        """None while a shard changes its leader, because a webhook's queue is then reported as incomplete."""
+        lists = [person.get(path).json() for path in own]
+        return lists if all(hook["queue"]["complete"] for hook in lists[-1]["items"]) else None
+
+    before = until(lambda: lists_of(ada))
     assert before[3]["items"][0]["read"] is False
     hidden = {"scheduled": scheduled, "reminder": reminder, "session": session, "bot": bot, "outgoing": outgoing,
               "device": device, "file": announced.json()["file"]["id"], "delivery": f"evt_{place.channel.removeprefix('chn_')}_2"}
@@ -401,7 +407,7 @@ def test_what_is_one_persons_own_is_nobody_elses(cluster, world):
             shown = person.get(path).text
             assert not any(f"{SECRET} {word}" in shown for word in ("later", "soon", "half"))
     for node in cluster.nodes:
-        assert [ada.on(node).get(path).json() for path in own] == before
+        assert until(lambda: lists_of(ada.on(node))) == before
 
 
 SOCKET = [
