@@ -77,13 +77,15 @@ def test_a_packaged_workspace_leads_to_importing_and_shows_variables():
         page.sees("ROOST_TURN_SECRET=", ".setting-advice")
         for part, line in [
             ("mail", "ROOST_MAIL_URL=smtp://"),
-            ("backup", "ROOST_BACKUP_KEY_FILE=/etc/roost/backup.key"),
             ("calls", "ROOST_TURN_URL=turn:"),
             ("sign-on", "ROOST_PROVIDERS=/etc/roost/providers.json"),
         ]:
             page.go(f"#/admin/{part}")
             text = page.find(".setting-advice", line).text
             assert "/etc/roost/roost.env" in text and "sudo systemctl restart roost" in text and "--" not in text
+        page.go("#/admin/backup")
+        page.sees("sudo roost-setup backup /mnt/backup/roost", "pre")
+        assert page.all(".setting-advice") == []
         assert page.complaints() == []
 
 
