@@ -1029,6 +1029,9 @@ static const unsigned char web_source_ui_notifications_keywords_js[] = {
 static const unsigned char web_source_ui_notifications_late_alerts_js[] = {
 #embed "../../../Web/source/ui/notifications/late-alerts.js"
 };
+static const unsigned char web_source_ui_notifications_named_people_js[] = {
+#embed "../../../Web/source/ui/notifications/named-people.js"
+};
 static const unsigned char web_source_ui_notifications_pause_js[] = {
 #embed "../../../Web/source/ui/notifications/pause.js"
 };
@@ -2312,6 +2315,7 @@ const struct page_file page_files[] = {
     {"source/ui/notifications/inbox-watch.js", BYTES(web_source_ui_notifications_inbox_watch_js)},
     {"source/ui/notifications/keywords.js", BYTES(web_source_ui_notifications_keywords_js)},
     {"source/ui/notifications/late-alerts.js", BYTES(web_source_ui_notifications_late_alerts_js)},
+    {"source/ui/notifications/named-people.js", BYTES(web_source_ui_notifications_named_people_js)},
     {"source/ui/notifications/pause.js", BYTES(web_source_ui_notifications_pause_js)},
     {"source/ui/notifications/permission.js", BYTES(web_source_ui_notifications_permission_js)},
     {"source/ui/notifications/push-start.js", BYTES(web_source_ui_notifications_push_start_js)},

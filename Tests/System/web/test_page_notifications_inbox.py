@@ -14,6 +14,13 @@ const row = document.querySelector(".list-top .filters")
 const [outer, pill] = [row, row.querySelector("[aria-pressed=true]")].map((part) => part.getBoundingClientRect())
 return row.scrollWidth > row.clientWidth && pill.left >= outer.left - 1 && pill.right <= outer.right + 1
 """
+DELAY_NAMES = """
+const original = fetch
+window.fetch = async (url, options) => {
+  if (String(url).includes("/v1/users?")) await new Promise((resolve) => setTimeout(resolve, 2000))
+  return original(url, options)
+}
+"""
 REQUESTS = """
 return performance.getEntriesByType("resource").filter(({ name }) => name.includes(arguments[0]))
 """
@@ -31,11 +38,14 @@ def test_the_offer_of_notifications_covers_neither_a_page_nor_a_channel_in_the_s
 def test_the_inbox_names_each_person_once_and_at_once(scene):
     page, ada, ben, _ = scene
     page.go("#/inbox")
+    page.execute_script(DELAY_NAMES)
     eve, late = (register(ada.node, unique(name)) for name in ("eve", "late"))
     group = ben.post("/v1/dms", {"user_ids": [ada.id, eve.id]}).json()["id"]
     ben.say(group, "lunch?")
     row = page.find(".inbox a", "lunch?").text
     assert row.count("Ben Carter") == 1 and eve.name in row
+    page.until(lambda: page.shown() == ["lunch?"])
+    assert eve.name in page.execute_script("return desk.shown[0].title")
     late.post(f"/v1/channels/{scene[3]}/join")
     ben.say(scene[3], f"@{ada.name} meet @{late.name}")
     assert f"@{late.name}" in page.find(".inbox a", "meet").text

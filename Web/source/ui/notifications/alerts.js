@@ -5,7 +5,7 @@ import { channels } from "../../state/channel.js"
 import { seqOf } from "../../state/events.js"
 import { inbox } from "../../state/inbox.js"
 import { missed, numberOf } from "../../state/missed.js"
-import { people, peopleIn } from "../../state/people.js"
+import { people } from "../../state/people.js"
 import { get } from "../../state/rest.js"
 import { sharing } from "../../state/sharing.js"
 import { standardEmoji } from "../../state/standard-emoji.js"
@@ -13,6 +13,7 @@ import { phrases } from "../../phrases.js"
 import { isOurTurn } from "./alert-turn.js"
 import { noteAnnounced, wasAnnounced } from "./announced.js"
 import { chime, mayChime } from "./chime.js"
+import { namedPeople } from "./named-people.js"
 import { desktopAlerts, permission, soundAlerts } from "./permission.js"
 import { fileAddress, handlesNotifications } from "../shell/install.js"
 import { plainName } from "../people/signed.js"
@@ -73,7 +74,7 @@ async function describe({ id, type, actor_id, channel_id, message_id, message: t
   const message = told ??
     (message_id && await get(`/v1/messages/${message_id}`, null, { retries: 0 }).catch(() => null))
   if (message) people.meetSender(message)
-  await people.know([actor_id, ...peopleIn(message)].filter(Boolean))
+  await people.know(namedPeople({ actor_id, channel_id, message }))
   // A notification cannot be redrawn when the table arrives.
   if (message?.parsed?.entities.some(({ type }) => type === "emoji")) await standardEmoji.load()
   const channel = channels.get(channel_id)
