@@ -283,8 +283,13 @@ def test_a_waiting_mail_dies_with_what_it_stood_on(boss, smtp):
     ok(changed.put("/v1/users/me/password", {"current_password": PASSWORD, "new_password": NEW}))
     ok(boss.post(f"/v1/admin/users/{gone.id}/deactivate"))
     ok(boss.delete(f"/v1/admin/invites/{invite}"))
+    until(lambda: metric(boss.node, "roost_deliveries_waiting") == 1, 40, "only the notice of the new password")
+    for address in addresses:
+        del smtp.refusals[address]
     settle(boss.node)
-    assert not smtp.to("moved@example.org")
+    assert smtp.to(changed.address)[-1]["Subject"].endswith("Your password was changed")
+    assert not any(smtp.to(address, "reset") for address in addresses)
+    assert not smtp.to("moved@example.org") and not smtp.to(revoked)
 
 
 @pytest.mark.long
