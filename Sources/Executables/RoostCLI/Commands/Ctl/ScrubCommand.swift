@@ -32,7 +32,10 @@ struct ScrubCommand: CtlSubcommand {
         let deadline: ContinuousClock.Instant = .now + .seconds(self.limit.waitSeconds ?? 7 * 86_400)
         var (told, stuckSince): (Int, ContinuousClock.Instant?) = (0, nil)
         while true {
-            let pending: [ClusterReport.Shard] = report.shards.filter { $0.scrubPending == true }
+            // `finish` counts a shard without a leader as unchecked, so an election gets the time of any other obstacle.
+            let pending: [ClusterReport.Shard] = report.shards.filter {
+                $0.scrubPending == true || ($0.leader == nil && report.obstacle(to: $0) != nil)
+            }
             // A node may be restarting, and a repair passes through states that look stuck.
             stuckSince = pending.allSatisfy { report.obstacle(to: $0) != nil } ? stuckSince ?? .now : nil
             let isStuck: Bool = stuckSince.map { .now - $0 > .seconds(15) } ?? false
