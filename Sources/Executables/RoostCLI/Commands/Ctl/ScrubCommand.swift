@@ -32,7 +32,7 @@ struct ScrubCommand: CtlSubcommand {
         let deadline: ContinuousClock.Instant = .now + .seconds(self.limit.waitSeconds ?? 7 * 86_400)
         var (told, stuckSince): (Int, ContinuousClock.Instant?) = (0, nil)
         while true {
-            // `finish` counts a shard without a leader as unchecked, so an election gets the time of any other obstacle.
+            // `finish` fails for a shard without a leader, so wait briefly for its election.
             let pending: [ClusterReport.Shard] = report.shards.filter {
                 $0.scrubPending == true || ($0.leader == nil && report.obstacle(to: $0) != nil)
             }
