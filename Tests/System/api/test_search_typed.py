@@ -70,6 +70,26 @@ def test_a_pasted_text_finds_itself(ada, typed, newer):
     assert exact(ada, channel_with(ada, [f"**{typed}**", *[newer] * 4]), typed) == [f"**{typed}**"]
 
 
+@pytest.mark.parametrize(
+    ("typed", "written"),
+    [
+        ("終了コード -11 で失敗", "プロセスの終了コード -11 で失敗しました"),
+        ("返回值 -1", "返回值 -1表示失败"),
+        ("echec -11", "Échec -11"),
+        ("bug 77 exits -11", "Bug #77 exits -11"),
+        ("select count* from -1", "select count* from -1"),
+    ],
+)
+def test_a_text_with_a_dash_is_cut_into_words_as_the_index_does(ada, typed, written):
+    channel = channel_with(ada, [written, written.replace("-", "")])
+    assert exact(ada, channel, typed) == [written]
+
+
+def test_a_text_with_a_dash_is_found_behind_many_without_it(ada):
+    channel = channel_with(ada, ["exit code -1", *["exit code 1"] * 70])
+    assert exact(ada, channel, "exit code -1") == ["exit code -1"]
+
+
 def test_an_excluded_word_is_no_exact_match(ada):
     channel = channel_with(ada, ["plan draft", "plan-draft", "plan - draft", "plan draft, see -draft", *["plan"] * 4])
     assert [q for q in ("plan -draft", 'plan -"draft"', "plan draft*") if exact(ada, channel, q)] == []

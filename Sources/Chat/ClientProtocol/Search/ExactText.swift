@@ -1,3 +1,4 @@
+import CSearchWords
 import ChatModel
 
 /// A query read as a piece of a message, for someone who has pasted it or remembers it word for word.
@@ -38,25 +39,51 @@ package struct ExactText: Sendable {
         return Self.outline(of: text, withStars: self.hasStar).firstRange(of: signed) != nil
     }
 
-    /// The words in lower case, each with the dash that begins it and a space after it.
+    /// The words as the index cuts and folds them, each with the dash that begins it and a space after it.
     private static func outline(of text: String, withStars: Bool) -> [UInt8] {
+        let bytes = Array(text.utf8)
+        let words = Self.words(in: bytes)
+        let star = UInt8(ascii: "*")
         var outline: [UInt8] = []
-        var (isInWord, hasDash): (Bool, Bool) = (false, false)
-        for scalar in (text.lowercased() + " ").unicodeScalars {
-            let properties = scalar.properties
-            let isOfWord: Bool =
-                properties.isAlphabetic || properties.numericType != nil || (withStars && scalar == "*")
-            if isOfWord {
-                if hasDash { outline.append(UInt8(ascii: "-")) }
-                outline += scalar.utf8
-            } else if isInWord {
-                outline.append(UInt8(ascii: " "))
-            }
-            // The quotation mark of `-"a phrase"` stands between the dash and its word.
-            let isQuote: Bool = properties.isQuotationMark
-            hasDash = (!isInWord && (scalar == "-" || scalar == "\u{FF0D}")) || (hasDash && isQuote)
-            isInWord = isOfWord
+        var end = 0
+        for word in words {
+            let gap = bytes[min(end, word.place.lowerBound)..<word.place.lowerBound]
+            if Self.endsWithDash(gap, isAfterWord: end > 0) { outline.append(UInt8(ascii: "-")) }
+            if withStars { outline += gap.reversed().prefix { $0 == star } }
+            outline += word.letters
+            end = word.place.upperBound
+            if withStars { outline += bytes[end...].prefix { $0 == star } }
+            outline.append(UInt8(ascii: " "))
         }
         return outline
+    }
+
+    /// A hyphen that joins two words does not count. In `-"a phrase"` and `-#123`, a sign follows the dash.
+    private static func endsWithDash(_ gap: ArraySlice<UInt8>, isAfterWord: Bool) -> Bool {
+        let signs = String(decoding: gap, as: UTF8.self).unicodeScalars.dropFirst(isAfterWord ? 1 : 0)
+        let last = signs.last { !$0.properties.isQuotationMark && $0 != "#" && $0 != "@" }
+        return last == "-" || last == "\u{FF0D}"
+    }
+
+    private typealias Word = (letters: [UInt8], place: Range<Int>)
+
+    private static func words(in text: [UInt8]) -> [Word] {
+        var words: [Word] = []
+        withUnsafeMutablePointer(to: &words) { words in
+            text.withUnsafeBytes { bytes in
+                let characters = bytes.bindMemory(to: CChar.self)
+                _ = search_words_cut(characters.baseAddress, Int32(bytes.count), search_words_exact, words) {
+                    words, flags, token, count, start, end in
+                    guard flags & Int32(search_words_beside) == 0 else { return 0 }
+                    // The phrase `123` also matches `#123`, so the signs within a word are not compared.
+                    let letters = UnsafeRawBufferPointer(start: token, count: Int(count)).filter {
+                        $0 >= UInt8(ascii: "0")
+                    }
+                    words?.assumingMemoryBound(to: [Word].self).pointee.append((letters, Int(start)..<Int(end)))
+                    return 0
+                }
+            }
+        }
+        return words
     }
 }

@@ -12,8 +12,8 @@ package struct ExactMatches: Sendable {
 }
 
 extension ChatActions {
-    /// The index knows no dashes, so this many hits of the phrase are tested for them.
-    private static let exactCandidates: UInt32 = 30
+    /// The index knows no dashes, so a few pages of the phrase's hits are tested for them.
+    private static let exactCandidates: (perPage: UInt32, pagesMax: Int) = (30, 4)
 
     /// - Parameter plan: the query's, before it got its aliases.
     /// - Returns: none if the first rows of `page` show them already.
@@ -30,15 +30,22 @@ extension ChatActions {
             guard hasOthers, exactCount < ExactMatches.countMax else { return ExactMatches() }
         }
         var plan = plan
-        plan.ask(for: exact.term, limit: exact.isPlain ? UInt32(ExactMatches.countMax) : Self.exactCandidates)
+        let limit = exact.isPlain ? UInt32(ExactMatches.countMax) : Self.exactCandidates.perPage
+        plan.ask(for: exact.term, limit: limit)
         if self.hasFifthVersion { try await plan.addAliases() }
         guard let request = plan.request else { return ExactMatches() }
-        let found = try await self.messages(matching: request, plan, start, .budgeted, viewer, consistency)
-        let hits = found.hits.filter {
-            ([$0.message.content.text] + $0.files.map(\.excerpt)).contains(where: exact.hasSigns)
+        var (matches, cursor) = (ExactMatches(), start)
+        for _ in 0..<Self.exactCandidates.pagesMax {
+            let found = try await self.messages(matching: request, plan, cursor, .budgeted, viewer, consistency)
+            matches.hits = found.hits.filter {
+                ([$0.message.content.text] + $0.files.map(\.excerpt)).contains(where: exact.hasSigns)
+            }
+            .prefix(ExactMatches.countMax).map { ($0, found.marks(for: $0.message)) }
+            // A short page has spent its budget.
+            guard matches.hits.isEmpty, found.hits.count == Int(limit), let next = found.next else { break }
+            cursor = next
         }
-        .prefix(ExactMatches.countMax)
-        guard !Set(first.map(\.message.id)).isSuperset(of: hits.map(\.message.id)) else { return ExactMatches() }
-        return ExactMatches(hits: hits.map { ($0, found.marks(for: $0.message)) })
+        let isShown = Set(first.map(\.message.id)).isSuperset(of: matches.hits.map(\.hit.message.id))
+        return isShown ? ExactMatches() : matches
     }
 }
