@@ -6,6 +6,7 @@ from roostkit.media import encoded, held_upright, portrait, quarters, video
 from roostkit.nodes import Cluster
 from roostkit.rest import register
 from roostkit.sandbox import upload
+from roostkit.scanner import Scanner
 from selenium.webdriver.common.keys import Keys
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("chromium")]
@@ -74,6 +75,20 @@ def test_a_quicktime_video_plays_upright(session):
 def test_a_pdf_shows_its_first_page(session):
     page = show(session, "plan.pdf", encoded(quarters(600, 800), "PDF"))
     shows(page, ".channel .first-page img", (540, 720))
+
+
+@pytest.mark.parametrize("control", [".first-page", ".file .icon:last-child"], ids=["open", "download"])
+def test_a_file_that_was_too_large_to_scan_says_so(control):
+    with Scanner(bytes_max=100) as scanner, Cluster(1, ["--clamd", scanner.address]) as cluster:
+        ada = register(cluster.start().nodes[0], "ada")
+        with Browser(ada.node.http) as page:
+            page.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "deny"})
+            page.sign_in(ada.name)
+            page.find(".sidebar")
+            show((page, ada), "plan.pdf", encoded(quarters(600, 800), "PDF"))
+            page.find(".channel .file[href]")
+            page.find(f".channel {control}").click()
+            page.sees("too large for the virus scan")
 
 
 @pytest.mark.parametrize(("name", "make"), [

@@ -81,4 +81,5 @@ export async function download({ id, name }) {
 export async function openInTab({ id }) {
   const address = await attempt(addressOfFile(id, "download"))
   if (address) element("a", { href: address, target: "_blank", rel: "noopener noreferrer" }).click()
+  if (isUnscanned(id, "download")) say(phrases.tooLargeToScan)
 }
