@@ -67,6 +67,30 @@ def test_changed_and_lost_bytes_come_back_from_the_other_nodes():
 
 
 @pytest.mark.long
+def test_a_node_cannot_stop_while_another_lacks_a_file():
+    with Cluster(3, OPTIONS) as cluster:
+        first, _, third = cluster.start().nodes
+        ada = register(first)
+        cluster.wait_replicated(ada.token)
+        sent(ada, ada.channel()["id"], 1000)
+        [chunk] = until(lambda: chunks(third), 60, "the third copy").values()
+
+        # A file in the place of the chunk's folder keeps the node from fetching the chunk again.
+        third.terminate()
+        shutil.rmtree(chunk.parent)
+        chunk.parent.touch()
+        third.start().wait_ready()
+        until(lambda: "do not have all files" in ctl(cluster, ada, "can-stop", first.peer).stdout, 60, "a refusal")
+        assert ctl(cluster, ada, "can-stop", third.peer).stdout.startswith("yes")
+
+        third.terminate()
+        chunk.parent.unlink()
+        third.start().wait_ready()
+        until(lambda: ctl(cluster, ada, "can-stop", first.peer).returncode == 0, 60, "the node may stop")
+        assert chunks(third).keys() == chunks(first).keys()
+
+
+@pytest.mark.long
 def test_a_drain_ends_when_three_other_nodes_have_the_files():
     with Cluster(4, OPTIONS) as cluster:
         cluster.start()

@@ -30,6 +30,7 @@ def test_one_node_runs_without_root_and_keeps_its_data(sandbox):
     channel = ada.channel()["id"]
     file = upload(ada, channel, "plan.txt", b"the plan")
     assert sandbox.run("podman exec roost stat -c %u /proc/1") == "10001\n"
+    assert sandbox.run("podman exec roost xmlsec1 --version").startswith("xmlsec1")
     assert sandbox.run("podman stop roost >/dev/null; podman inspect -f '{{.State.ExitCode}}' roost") == "0\n"
     sandbox.run("podman rm roost")
     sandbox.run(start)
