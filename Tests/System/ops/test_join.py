@@ -80,7 +80,7 @@ def site(tmp_path):
         directory = sandbox.start_pebble(CLIENTS)
         sandbox.run("cp pebble.pem a/etc/roost")
         settings = "  ROOST_CA_FILE='/etc/roost/pebble.pem'\r\nROOST_FILE_SIZE_MAX=\\\n7M\nROOST_PROXY_PASSWORD='a b$'"
-        machines[0].run("cat >> /etc/roost/roost.env", settings)
+        machines[0].run("cat >> /etc/roost/roost.env", f"ROOST_BACKUP_KEEP=30d\n{settings}")
         answers = f"ada\n{PASSWORD}\n{PASSWORD}\n"
         machines[0].run(f"roost-setup {DOMAIN},old.{DOMAIN} ops@example.org {directory}", answers)
         machines[0].run(*commands("backup.md", "Turn on backups"))
@@ -134,7 +134,8 @@ def test_one_node_grows_to_three_and_loses_the_first(site):
         b.run(JOIN)
         assert b.run(STATE) == before and not b.run("find /run -name 'roost-setup*'")
         assert chat.call("GET", "/v1/cluster")["warnings"] == []
-        assert "file-size-max = 7M" in c.run("roost config print")
+        printed = c.run("roost config print")
+        assert "file-size-max = 7M" in printed and "backup-keep = 30d" in printed
 
         eventually(lambda: "," in a.run("cat /var/lib/roost-machine/workspace.peers"), "the list of peers")
         a.run("systemctl kill --signal KILL roost; systemctl stop roost")

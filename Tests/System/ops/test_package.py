@@ -274,6 +274,8 @@ def test_the_backup_steps_work_under_systemd(debian):
         ("/var/lib", "holds other files"),
     ]:
         assert complaint in debian.attempt(f"roost-setup backup {folder}").stderr
+    without_bus = "unshare --mount sh -c 'mount -t tmpfs none /run/dbus; timeout 60 roost-setup backup /mnt/disk'"
+    assert "install the package dbus" in debian.attempt(without_bus).stderr
     assert "can be restored" in debian.run("roost-setup backup '/mnt/a 100% disk'")
     key = debian.run("cat /etc/roost/backup.key")
     assert "Store a copy of /etc/roost/backup.key" in debian.run(f"mkdir /mnt/backup; {turn_on}")

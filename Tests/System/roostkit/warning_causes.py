@@ -419,12 +419,16 @@ def nodes_down(site):
 
 
 def settings_differ(site):
-    site.start()
+    backup = Archive(site.folder).serve_options()
+    site.start(*backup, "--backup-keep", "30d")
     second = site.add("--file-size-max", "1M")
     site.cluster.wait_replicated(site.ada.token, voters=2)
+    # The period of a node that writes no backups has no effect.
     assert f"{second.peer}: 1M" in until(lambda: site.warning("settings_differ"))["summary"]
+    restart(second, "--file-size-max", "1G", *backup)
+    until(lambda: f"{second.peer}: 7d" in (site.warning("settings_differ") or {}).get("summary", ""), 60, "the period")
     yield "warning"
-    restart(second, "--file-size-max", "1G")
+    restart(second, "--backup-keep", "30d")
 
 
 def chunks_missing(site):

@@ -36,10 +36,11 @@ If no other node uses it, run: chown -R roost: $folder"
 
 # wait_for_point CLUSTER EARLIER-LISTING
 wait_for_point() {
-    local cluster=$1 point faults seen=0 round
+    local cluster=$1 point faults seen=0 errors=0 round
     for ((round = 1; round <= 43200; round++)); do
-        point=$(last_point "$cluster" 2>/dev/null) || true
+        if point=$(last_point "$cluster" 2>/dev/null); then errors=0; else errors=$((errors + 1)); fi
         [[ $2 == *"$point"* ]] || return 0
+        [ $errors -lt 15 ] || fail "cannot list the archive. Correct this, and run the command again:"$'\n'"$(last_point "$cluster" 2>&1)"
         systemctl is-active --quiet roost || fail "the node has stopped; see journalctl -u roost"
         # A fault from before the restart may take a moment to end.
         if faults=$(node_status | grep -E 'backup_(failing|differs)\]'); then seen=$((seen + 1)); else seen=0; fi
@@ -61,6 +62,7 @@ set_up_backup() {
     local folder key earlier cluster listed
     folder=$(realpath -m "$1") key=$(setting ROOST_BACKUP_KEY_FILE /etc/roost/backup.key) earlier=$(setting ROOST_BACKUP_TO)
     cd /
+    as_node true || fail "this command needs the system's D-Bus; install the package dbus, and start it"
     prepare_folder "$folder"
     if runuser -u roost -- test -d "$folder/clusters"; then
         [ -e "$key" ] || fail "$folder holds an archive. Copy its key to $key, or name a new folder"

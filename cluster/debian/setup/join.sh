@@ -150,7 +150,8 @@ plan_backup() {
     [ -n "$archive" ] && [ "$archive" != "$(setting ROOST_BACKUP_TO)" ] || return 0
     problem=$(archive_problem)
     if [ -n "$problem" ]; then
-        sed -i -E "/$backup_settings/d" "$work/final.env"
+        # The periods stay. If backups were turned on here later, the default period would expire the cluster's points.
+        sed -i -E "/^ROOST_BACKUP_(KEEP|EVERY)/! { /$backup_settings/d }" "$work/final.env"
         backup_note="This node writes no backups, because $problem. To change that, correct it and join again."
     else
         [[ $archive != /* ]] || allow_folder "$archive"

@@ -9,10 +9,12 @@ extension ServeSettings {
         values["providers"] = self.providers.map(\.name).joined(separator: ",")
         let services = ["clamd", "mail-url", "turn-url", "apns-key-file", "fcm-credentials-file"]
         for name in services where values[name]?.isEmpty == false { values[name] = "set" }
-        let names = [
+        var names = [
             "file-size-max", "file-quota", "workspace-file-quota", "files-store", "tls-domain", "providers",
             "link-previews", "webhook-allow", "webhook-ports", "preview-allow",
         ]
+        // Any of these nodes can become the writer, which expires the points beyond its own period.
+        if self.backup.identity != nil { names.append("backup-keep") }
         return (names + services).map { name in
             let value = (values[name] ?? "").split(separator: ",").sorted().joined(separator: ",")
             return NodeHealth.Setting(
