@@ -1,6 +1,13 @@
 // The service worker: keeps the page's files, so that it opens without a network. One worker belongs to one version of the
 // page, and becomes active only with all files of that version. What it answers from there is therefore never half old.
 // Its other jobs are in `worker/`. `scripts/web` appends those files to this one, so all share one scope.
+//
+// The cache has English and the language in use, and nothing of the manual. A new worker takes over when every open window shows
+// its version. The document comes from the cache unless the network delivers it within 0.5 s, or 2 s for a reload. A proxy's
+// redirect, 401, 403 or 407 is passed on, so that its sign-in page appears.
+//
+// A tab without a worker asks an upgraded node for its on-demand modules. If one has moved, the node sends `source/outdated.js`,
+// which reloads the tab. Otherwise it sends the new module, which may fail to load beside the old ones.
 
 const files = new URL("./", location) // …/page/VERSION/
 const home = new URL("../../", files)

@@ -4,14 +4,44 @@
   compare.py [--cases log,a16k] [--peers nats-ids,nats-default-ids,nats,nats-default,etcd] [--runs 2] [--seconds 6] [--shards 32] [--led all,one]
              [--calm] [--rates 1000,5000] [--warmup 2] [--hooks 1000] [--json]
 
-Cases: aN = N connections with 64 in flight each, sN = N connections with one; the suffix k = 1,000 channels
-(subjects), else one a connection. `log` and `logk` are Roost below its HTTP edge, in the peers' protocol, beside the
-same NATS and etcd runs as a16 and a16k; `log1k` and `log256k` are `logk` with 1 and 256 in flight each. --calm adds Roost at a tenth of its rate, to see the latency; --rates measures at these rates only, whatever is in
-flight: Roost, and each NATS that --peers names. Of each NATS there is one with `-streams` at the end, 32 of them, as Roost has 32 shards; NATS places
-their leaders; and one with `-tls` at the end, whose servers encrypt what they say to each other, as Roost's always do.
---hooks adds Roost while it also makes so many deliveries a second to outgoing webhooks. Both rows get the messages
-that cause them. Single runs differ by a tenth, so its share of the rate without webhooks needs about 20 runs; ± is the
-standard error."""
+Cases. A message has 256 bytes, and counts when it is on disk (fsync) on a majority. Roost also checks the author's
+membership and numbers the message in its channel; etcd puts unique keys.
+  aN, sN            N connections with 64 messages in flight each, or with one
+  the suffix k      1,000 channels (subjects) instead of one for each connection
+  log, logk         Roost below its HTTP edge, beside the same NATS and etcd runs as a16 and a16k
+  log1k, log256k    logk with 1 and 256 in flight each
+
+NATS' clients speak a lean binary protocol, and Roost's speak JSON over WebSocket. In the log cases, roost-load therefore
+uses the peer protocol, with batches of at most 256 commands. Two differences remain. It sends them straight to a shard's
+leader, where a message to NATS may take a hop between servers. Its connections use TLS 1.3, and those of NATS' clients
+do not.
+
+Peers. NATS is JetStream with three replicas and file storage, and etcd has three nodes.
+  nats              sync_interval: always, which syncs before each acknowledgement
+  nats-default      The default, which acknowledges from memory
+  -ids              Each message has a Nats-Msg-Id. A retry is deduplicated for two minutes, as Roost does for a day.
+  -streams          32 streams instead of one, as Roost has 32 shards. NATS places their leaders.
+  -tls              The servers encrypt what they send to each other, as Roost always does. Clients do not.
+The suffixes combine in this order: nats-default-ids-streams-tls.
+
+Options.
+  --led one         Measures while one node leads all shards, which matches NATS with a single stream. By default,
+                    Roost is measured half a minute after the start, when each node leads its share.
+  --calm            Adds Roost at a tenth of its rate, to show the latency.
+  --rates           Measures only at these rates, whatever is in flight: Roost, and each NATS that --peers names. CPU and
+                    bytes are then those of the measured seconds, and include what idle servers use. Roost writes a few
+                    messages to SQLite once a minute and checkpoints every five, so measure a low rate with
+                    --warmup 70 --seconds 300.
+  --hooks           Adds Roost while it also makes this many deliveries a second to outgoing webhooks. Both rows get the
+                    messages that cause them. Single runs differ by a tenth, so its share of the rate without webhooks
+                    needs about 20 runs; ± is the standard error.
+
+The table. Compare rows of one run only, and run nothing else on the machine.
+  CPU               The user and system time of all servers for each acknowledged message, during the load and until
+                    they are idle again, because Roost defers search indexing while it is CPU-starved
+  Bytes written     write_bytes of /proc/PID/io, which counts a page once when it is dirtied
+  Client cores      A value near 1 means that the client may be the limit.
+"""
 import argparse
 import bisect
 import contextlib

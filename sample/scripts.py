@@ -1,4 +1,17 @@
-"""Reads the scripts in conversations/. sample/README.md describes their format."""
+"""Reads the scripts in conversations/.
+
+Each file has the scripts for one kind of channel. A channel uses all of them before it repeats one, and then takes the
+next variant of each `{slow|down}`. At the default size, at least 80% of a channel's texts are distinct, and no text of
+more than 40 characters occurs more than three times in it. Larger workspaces repeat more.
+
+    ===
+    A [chart]: `{service}` was {slow|down} for {5-20} minutes. {@B}, could you look?
+      An indented line continues the message.
+    B: A reply.
+
+`A` to `D` are any members of the channel, and a username is that person. slots.py lists the slots. The scripts in
+scenes.txt occur once, and their headings name the channel and the time.
+"""
 
 import functools
 import re

@@ -1,4 +1,9 @@
-"""Live traffic: the mix of the history, sent with the requests that the web client makes for each message."""
+"""Live traffic: the mix of the history, sent with the requests that the web client makes for each message.
+
+Each connected person has a socket, and connects as the web client does (web_client.py). A message comes with a typing
+notice, and one in five with a shared draft. One member in nine marks it as read, and so do the followers of its thread.
+Unlike a person, an author does not pause between these steps.
+"""
 
 import itertools
 import threading

@@ -1,5 +1,12 @@
 """scripts/chaos: harms a real cluster by a seeded plan while real clients use it, and judges what they saw.
 
+Each node has its own network namespace and file system. chaos/latest links to the newest run, with its verdict in
+chaos.txt, a drawing in timeline.svg, and the nodes' logs.
+
+A shard's writes should pause for at most 1 s after connection resets, 2 s after a crash, 3 s after SIGSTOP or a
+partition, 4 s on a stalled disk and 5 s on a half-connected link. The report marks a longer pause, but the run passes.
+A run fails if a process exits, or the cluster does not recover within 90 s.
+
 Exit status: 0 the run counts and everything held; 1 something did not; 2 wrong use; 3 can not run here;
 4 the run does not count (too little load, or too few operations succeeded); 130 interrupted."""
 import argparse

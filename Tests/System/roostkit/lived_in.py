@@ -1,4 +1,9 @@
-"""The sample workspace (sample/README.md) on a test's cluster."""
+"""The sample workspace (sample/README.md) on a test's cluster.
+
+`workspace.call("ben", "GET", path)` makes a request as any person. `user_ids` and `channel_ids` map names to ids.
+Requests move to the next node when one fails, and are repeated for `workspace.api.patience` seconds (120). To bound
+its memory, `traffic.check()` covers only the first 200,000 messages.
+"""
 
 import sys
 

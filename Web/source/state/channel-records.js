@@ -1,5 +1,14 @@
 // How channels lie in the store. A channel that changes gets a record of its own, with its messages if it belongs on the
 // device. The browser reads a thousand records slowly, so from time to time all others are packed into one.
+//
+// Every stored message is in its channel's record, with the cursor up to which it is current. Each removal therefore has one rule:
+// - The event of a deletion, redaction or erasure replaces the message. A channel that has moved on and is not resumed drops all
+//   its messages.
+// - For a lost channel, its record and its entries of the Inbox are deleted.
+// - `retention.js` applies retention each minute, also offline.
+// - The session's end, another account and a restore delete all messages and pictures. Offline, the session ends at
+//   `session_expires_at`.
+// - A refused write, as on a full disk, deletes them too, and nothing is cached until the next visit.
 
 import { contained } from "./contained.js"
 import { Channel, channels } from "./channel.js"

@@ -1,5 +1,9 @@
 // @ts-check
-// Which conversations have their messages on the device.
+// Which conversations have their messages on the device. The device holds at most:
+// - 60 conversations: the 20 last opened, then those with mentions or direct messages, favorites, unread and active ones.
+// - About 40 messages at each conversation's end, at its first unread message and at the reading position.
+// - The last 100 replies of 10 threads in each conversation, and the newest 100 entries of the Inbox.
+// - 1,000 pictures, of at most 2 MB each and 50 MB together, and 100 MB of files that wait to be sent.
 
 import { channels } from "./channel.js"
 import { favorites, sections } from "./sections.js"

@@ -1,6 +1,12 @@
 // @ts-check
 // The device forgets a session at once. Only its short-lived access token waits, until a node has ended the session.
 // A stored refresh token would let the next person at this browser continue the session.
+//
+// That token works for 15 minutes at most. If it expires before a node responds to `POST /auth/logout`, the session lasts on the
+// server until it expires or is ended in Settings.
+//
+// The response deletes the session cookie. So once anyone has signed in again, the logout is sent without cookies, and a sign-in
+// waits up to five seconds for a pending logout.
 
 import { exchange, newKey, Problem } from "./http.js"
 import { erase } from "./keeping.js"

@@ -5,10 +5,23 @@ import Identity
 import Logging
 import WriteAheadLog
 
-/// How a test tells this process what to suffer: failpoints by `ROOST_FAILPOINTS`, and everything else through a Unix
-/// socket at `ROOST_CHAOS_SOCKET`, a line a command and a line an answer. docs/internals/verification.md has the commands.
+/// Lets a test inject faults into this process. Only debug builds and those with `-DROOST_CHAOS` have it. Other builds
+/// refuse to start with one of these variables, so that nobody tests what is not there.
 ///
-/// A build without it refuses to start with either variable set, so that nobody tests what is not there.
+/// - `ROOST_CHEAP_PASSWORDS=1` makes new password hashes weak and fast. The system tests set it for the debug build.
+/// - `ROOST_QUICK_NOTICES=1` makes a minute last half a second for the notices of faults.
+/// - `ROOST_LONG_EFFECT_WAIT=1` lets a response wait two seconds for its effects on other shards, instead of 250 ms.
+///   The system tests set it for the debug build, except those of `cluster`.
+/// - `ROOST_FAILPOINTS="name=action,…"` arms failpoints from the start. An action is `crash` (exit status 77, nothing
+///   flushed), `panic` (a trap) or `sleep:MS`; `@N` limits it to the N-th hit. `Failpoint.swift` has the names.
+/// - `ROOST_CHAOS_SOCKET=/path` is a Unix socket that takes one command on each line:
+///
+///       status                                         Reports what is armed
+///       failpoint NAME ACTION[@N], failpoint NAME off  Arms or disarms a failpoint
+///       stall-fsync MS, stall-write MS                 Delays the log; 0 ends the delay
+///       eio fsync, eio write, eio off                  Fails the log's syncs or writes
+///       enospc on, enospc off                          Refuses new segments and chunks
+///       power-loss SEED                                Loses a random part of what is not synced, and exits with 78
 enum ChaosControl {
     private static let socketVariable = "ROOST_CHAOS_SOCKET"
     private static let failpointVariable = "ROOST_FAILPOINTS"

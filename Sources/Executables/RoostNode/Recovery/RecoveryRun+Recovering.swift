@@ -20,6 +20,23 @@ extension RecoveryRun {
         var recreatedShards: [ShardID] { self.recreated.values.joined().map(\.shard).sorted() }
     }
 
+    /// Recovers from a lost majority, in these steps:
+    ///
+    /// 1. Check. Every survivor must respond, and none of them may reach a lost node.
+    /// 2. Claim. Each survivor gives the run a lease of 30 s, which every call renews. Leases are taken in the order of
+    ///    node ids.
+    /// 3. Plan. Two surveys, a second apart, must name the same groups, because one survey is not a snapshot.
+    /// 4. Ban. Survivors refuse the lost nodes' connections from memory. By the time a survivor restarts, the node
+    ///    registry refuses them. If a shard has no replica, no node is banned or removed. Incarnations then keep a
+    ///    returning node out of the forced groups.
+    /// 5. Force. When a forced group has committed an entry, all survivors delete their older replicas of it and reset
+    ///    its channels on their sockets. For ten minutes they also reset each resume of those channels. A starting node
+    ///    learns of that from its peers.
+    /// 6. Remove the lost nodes, and wait until every group has a leader and every survivor has the new registry.
+    /// 7. Resend the status of all accounts, from data version 6.
+    ///
+    /// Every step can be repeated: each run announces all forced groups again, and a node resets its sockets once per
+    /// incarnation. Steps 1 to 6 work at every data version, but the call goes only to nodes that support version 5.
     mutating func recover(from loss: RecoveryRequest.Loss) async throws {
         guard !self.registry.members.isEmpty else {
             throw NodeFailure("this node has no copy of the directory; run the command on another survivor")

@@ -30,6 +30,17 @@ extension ArchiveWriter {
     /// Removes what is not needed to restore to a time within `keep`, or to a point of `retention`. The last point
     /// and the last whole point always stay, and so does all of a stopped shard.
     ///
+    /// 1. All points within `keep` stay, and the last one before them. If the last point cannot be read or needs
+    ///    repair, nothing is removed.
+    /// 2. The other points are removed, oldest first, except for daily and monthly ones. If one of those or the last
+    ///    point is partial, the last whole point before it stays too.
+    /// 3. For each shard that is not stopped, it finds the oldest chain of the newest, the 16 oldest and the first
+    ///    whole point of step 1. One point would suffice, except that two writers can overlap briefly. Older chains
+    ///    stay only if a point of step 2 has them. If such a point is damaged, all chains between those of its
+    ///    neighbours stay.
+    /// 4. If there are other chains, it removes the chunks that no remaining chain lists and no file of the cluster
+    ///    has. Then it removes those chains.
+    ///
     /// It may run while shards are written. Cancel it when the node loses the lease. The next call continues.
     @discardableResult
     package func expire(

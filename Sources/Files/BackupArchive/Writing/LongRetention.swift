@@ -3,7 +3,15 @@ import JSON
 
 /// Which points stay when they are older than `keep`: the last one of so many days and months, in UTC.
 ///
-/// It never reads the wall clock, and a point that may be the last of its day stays.
+/// It never reads the wall clock, and a point that may be the last of its day stays. A point is the last of its day
+/// if the next one in the order of writing has another date. With N daily points, it stays until one of these holds:
+///
+/// - N later days with points have ended. A date counts only when one of its points is older than `keep`, and only if
+///   the newest point is not dated before it. A short jump of the clock therefore ends no day.
+/// - The next such point is N days old. This bounds the time for a cluster that is idle on most days.
+///
+/// Months work in the same way, and count as 31 days in the second rule. The points around a step of the clock stay
+/// like daily ones, or a reader could take the gap between two monthly points for such a step.
 package struct LongRetention: Hashable, Sendable {
     /// A writer's options. Where one is not set, the archive keeps what an earlier writer asked for.
     package struct Request: Sendable {

@@ -1,4 +1,11 @@
 // The blocks of one message, modal or home tab, with the state of their controls.
+//
+// The node adds parsed Markdown to every formatted text and fetches the pictures, so the client has no parser for Slack's markup
+// and contacts no app. A link may only have the scheme `http`, `https`, `mailto` or `tel`. When an app updates its blocks, an input
+// keeps what the user entered if its `block_id` and `action_id` are the same.
+//
+// Workflow buttons and the blocks `call` and `file` are shown as unsupported, and a rich text input takes plain text.
+// `test_page_blocks_kinds.py` fails for a type that the node accepts and the client does not show.
 
 import { phrases } from "../../all-phrases.js"
 import { clientId } from "../../state/apps.js"

@@ -1,5 +1,8 @@
 // Every tab hears of a notification, and only one may announce it. Web Locks are missing over plain HTTP, so the tabs
 // compare bids on a BroadcastChannel.
+//
+// A push has the same tag as a tab's notification, so only one of the two shows. While any tab shares a screen, all tabs hold their
+// notifications back, and announce them afterwards.
 
 import { owner } from "../../state/session.js"
 import { lazy } from "../../lazy.js"

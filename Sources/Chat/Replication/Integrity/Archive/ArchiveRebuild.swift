@@ -10,7 +10,12 @@ import WriteAheadLog
 
 /// One attempt to build a shard's file from the archive and the log. It changes nothing of the replica.
 ///
-/// The archive gives a base and the entries that the log has released. All later entries come from the log.
+/// The archive gives a base and the entries that the log has released. All later entries come from the log. The
+/// result is used only if all of these hold, and otherwise up to two older bases are tried:
+///
+/// - The archive has this cluster's id, and the base has the replica's incarnation.
+/// - The point is within the log, and the log has the same term at the last archived entry.
+/// - The replay reaches the point's state hash, and that of the running machine or else of the damaged file.
 final class ArchiveRebuild: Sendable {
     /// A durable file that is ready to replace the damaged one.
     struct Built: Sendable {
