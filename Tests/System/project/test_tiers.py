@@ -52,3 +52,8 @@ def test_the_readme_of_the_scripts_names_each_once():
     names = [each.name for each in (ROOT / "scripts").iterdir() if each.name not in ("README.md", "__pycache__")]
     listed = re.findall(r"^\| `([\w.-]+)/?` \|", (ROOT / "scripts/README.md").read_text(), re.M)
     assert sorted(listed) == sorted(names)
+
+
+def test_the_tests_that_the_upgrade_script_names_exist():
+    named = re.findall(r"(Tests/System/\S+\.py)::(\w+)", (ROOT / "scripts/upgrade-test").read_text())
+    assert named and [name for file, name in named if f"def {name}(" not in (ROOT / file).read_text()] == []
