@@ -427,6 +427,8 @@ def settings_differ(site):
     assert f"{second.peer}: 1M" in until(lambda: site.warning("settings_differ"))["summary"]
     restart(second, "--file-size-max", "1G", *backup)
     until(lambda: f"{second.peer}: 7d" in (site.warning("settings_differ") or {}).get("summary", ""), 60, "the period")
+    # One node of two has no majority, so the backup has failed during the restart.
+    until(lambda: site.check().returncode == 0, 120, "a healthy cluster")
     yield "warning"
     restart(second, "--backup-keep", "30d")
 
