@@ -337,7 +337,8 @@ async def last_words(cluster, model):
     assert model.closed_with == 4403
 
 
-@pytest.mark.parametrize("seed", [1, pytest.param(2, marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("seed", [1, 2])
 def test_state_and_events_are_the_state_that_is_read(cluster, seed):
     models, team = run(walk(cluster, seed), 400)
     heard = set().union(*[model.heard for model in models])

@@ -46,6 +46,7 @@ def everywhere(cluster, path, **params):
     return bodies[0]["items"], len(answer.content)
 
 
+@pytest.mark.long
 def test_a_page_of_the_longest_messages(cluster, room):
     channel, sent = room
     items, size = everywhere(cluster, "/v1/messages", channel_id=channel, limit=200)
@@ -56,6 +57,7 @@ def test_a_page_of_the_longest_messages(cluster, room):
     assert len(items) == 100
 
 
+@pytest.mark.long
 def test_pins_and_hits_of_the_longest_messages(cluster, room):
     channel, sent = room
     items, size = everywhere(cluster, f"/v1/channels/{channel}/pins", limit=200)
@@ -66,6 +68,7 @@ def test_pins_and_hits_of_the_longest_messages(cluster, room):
     assert {item["message"]["id"] for item in items} == set(sent) and size > 3 << 20
 
 
+@pytest.mark.long
 def test_drafts_of_the_longest_texts(cluster, person):
     writer = person()
     channels = [writer.channel()["id"] for _ in range(90)]
@@ -78,6 +81,7 @@ def test_drafts_of_the_longest_texts(cluster, person):
         assert {item["channel_id"] for item in answer.json()["items"]} == set(channels)
 
 
+@pytest.mark.long
 def test_all_texts_of_a_message_come_by_pages(cluster, ada):
     sent = ada.say(ada.channel()["id"], "first")
     texts = ["first"]

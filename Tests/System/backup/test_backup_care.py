@@ -300,7 +300,8 @@ def copy_of(cluster, node):
     return clone
 
 
-@pytest.mark.parametrize("store", ["folder", pytest.param("s3", marks=long)])
+@pytest.mark.long
+@pytest.mark.parametrize("store", ["folder", "s3"])
 def test_a_clone_leaves_the_archive_alone(tmp_path, store):
     with archive_in(store, tmp_path) as archive:
         with archive.cluster(1) as cluster:

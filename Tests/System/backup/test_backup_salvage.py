@@ -71,6 +71,7 @@ def assert_serves(old, node, texts=("pay 1000", "done"), without=()):
 
 # Damage
 
+@pytest.mark.long
 def test_a_damaged_file_costs_only_that_file(old, tmp_path, node):
     copy, file = old.archive.copy_to(tmp_path), old.files["large.bin"]
     flip_bit(copy.path / old.chunks["large.bin"][7])
@@ -391,6 +392,7 @@ def test_the_estimate_covers_the_search_index(tmp_path, node):
 
 # Times
 
+@pytest.mark.long
 def test_verify_states_the_age_and_fails_on_it_only_if_asked(old, tmp_path, monkeypatch):
     monkeypatch.setattr(old.archive, "environment", clock.ahead(tmp_path, 90 * 24))
     assert "It is 90 days old." in old.archive.run("verify").stdout

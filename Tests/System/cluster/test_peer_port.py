@@ -111,6 +111,7 @@ def test_a_node_with_another_key_does_not_join(target, tmp_path):
         stranger.kill()
 
 
+@pytest.mark.long
 def test_a_member_of_another_cluster_with_the_same_key_does_not_join(tmp_path):
     """One key used for two clusters by mistake: the cluster ids tell them apart."""
     with Cluster(1, folder=tmp_path / "a") as left:

@@ -20,6 +20,7 @@ def stop_together(nodes):
         assert "Leadership transfer timed out" not in node.tail(200)
 
 
+@pytest.mark.long
 def test_nodes_stop_together_and_without_a_majority():
     with Cluster(3, OPTIONS) as cluster:
         cluster.start()

@@ -124,6 +124,7 @@ def test_deliveries_beside_dead_receivers_are_as_fast_as_without(hooked, receive
     assert p99 <= 2 * usual_p99 + 0.1
 
 
+@pytest.mark.long
 def test_dead_receivers_do_not_delay_the_others(receiver):
     """A live webhook gets its events while the silent ones hold every request that the node may open for them."""
     with Cluster(1, ["--registration", "open", "--rate-limits", "off", "--webhook-allow", receiver.allowed]) as cluster:
@@ -151,6 +152,7 @@ def test_dead_receivers_do_not_delay_the_others(receiver):
         assert len(posts_with(b"Fills the slots", "silent")) == held
 
 
+@pytest.mark.long
 def test_silent_addresses_do_not_delay_another_on_their_host(hooked, receiver):
     channel = hooked.admin.channel()["id"]
     silent = [make(hooked.admin, receiver, "silent", channel)[1] for _ in range(DEAD)]
@@ -164,6 +166,7 @@ def test_silent_addresses_do_not_delay_another_on_their_host(hooked, receiver):
         assert hooked.admin.delete(f"/v1/webhooks/outgoing/{hook['id']}").status_code == 204
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind, count", [("closing", 100), ("slow", 2)])
 def test_a_difficult_receiver_gets_each_message_at_the_first_attempt(hooked, receiver, kind, count):
     channel = hooked.admin.channel()["id"]

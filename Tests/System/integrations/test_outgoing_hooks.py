@@ -196,6 +196,7 @@ def test_an_answer_that_is_no_message_posts_nothing(receiver, owner, words, erro
     assert [m["text"] for m in owner.history(channel["id"])] == ["hello"]
 
 
+@pytest.mark.long
 def test_a_failing_receiver_gets_few_posts_and_all_events_later(receiver, owner):
     path, channel = unique("n"), owner.channel()
     hook = make(owner, receiver, path, channel)
@@ -315,6 +316,7 @@ def test_a_webhook_that_leads_to_our_own_posts_nothing(hooked, receiver, owner):
     assert [message["text"] for message in owner.history(channel["id"])] == ["hello"]
 
 
+@pytest.mark.long
 def test_metrics_tell_what_waits(hooked, receiver, owner):
     def total(name):
         texts = [cleartext.get(node.http + "/metrics").text for node in hooked.nodes]

@@ -120,6 +120,7 @@ def test_the_summary_names_a_failed_swift_test(project):
     assert 'Test "two" recorded an issue at Two.swift:3:9: No' in project.summary and '"one"' not in project.summary
 
 
+@pytest.mark.long
 def test_a_change_repeats_only_what_it_can_affect(project):
     assert project.run("--long") == ALL
     subprocess.run(["git", "add", "."], cwd=project.root, check=True)
@@ -202,6 +203,7 @@ def test_a_test_that_no_step_would_run_fails_the_run(project):
     assert project.run(status=1) == [] and "no step runs the tests of these groups: heavy" in project.output
 
 
+@pytest.mark.long
 def test_parts_add_up_to_a_run_and_start_with_their_longest_file(project):
     project.write(durations.FILE, "10\tlint\n10\tparallel\tapi/test_a.py\n80\tparallel\tapi/test_b.py\n40\tmutants\n")
     assert project.run("--long", "--part", "1/2") == ["lint", "b", "b_page", "a1", "a2"]

@@ -164,6 +164,7 @@ def test_a_limit_lowered_under_a_running_node_to_what_it_has_open_does_not_end_i
         assert ada.say(channel, "with room again")["seq"] >= 1
 
 
+@pytest.mark.long
 def test_a_full_node_lets_its_peers_in_when_it_refuses_clients():
     """A node that came back would otherwise stay outside for as long as clients fill another one."""
     with Cluster(3, OPTIONS) as cluster:
@@ -195,6 +196,7 @@ def test_a_full_node_lets_its_peers_in_when_it_refuses_clients():
                 s.close()
 
 
+@pytest.mark.long
 def test_clients_that_reset_their_connections_while_they_are_served_do_not_end_a_node():
     """Once a socket left its room in the middle of a delivery, and the next event went beyond the room's end.
 

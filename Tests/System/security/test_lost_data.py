@@ -231,6 +231,7 @@ def test_one_seeds_archive_stops_the_whole_cluster_and_every_node_asks_for_the_c
         until(lambda: not any((node.data / "setup-code").exists() for node in cluster.nodes), 30, "the code's removal")
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("chromium")
 def test_the_first_run_page_asks_for_the_code():
     with Cluster(1, ("--shards", "16")) as cluster:

@@ -91,6 +91,7 @@ def test_searches_are_few_and_small(limited, speed):
     assert set(codes) == {200, 429} and codes.count(200) <= 30 + (time.monotonic() - began) / 2
 
 
+@pytest.mark.long
 def test_coming_and_going_costs_little(cluster, ada, ben):
     """Joining and leaving, and changing one's presence, as fast as it goes: bounded, and the end is right."""
     room = ada.channel()["id"]

@@ -201,6 +201,7 @@ def test_an_enrolment_whose_response_is_lost_still_ends_with_recovery_codes(boss
     page.sees("10 of 10 left")
 
 
+@pytest.mark.long
 def test_an_open_page_makes_its_user_enrol_when_a_factor_becomes_required(boss, page):
     ada = register(boss.node)
     page.sign_in(ada.name)

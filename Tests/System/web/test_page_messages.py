@@ -93,6 +93,7 @@ def test_a_long_message_is_folded_and_opens_in_place(scene):
     page.until(lambda: page.execute_script(IS_ON_TOP, page.find(f"{row(trace)} .fold-toggle", "Show more")))
 
 
+@pytest.mark.long
 def test_the_toolbar_covers_nothing_of_its_message_and_reactions_say_who(scene):
     page, ada, ben, room = scene
     above, message = ben.say(room, "first"), ben.say(room, "word " * 60)

@@ -102,7 +102,8 @@ def test_scrolling_back_on_a_slow_link_never_jumps(harbour, engine, step, frames
         assert engine.errors == []
 
 
-@pytest.mark.parametrize("back", [0, pytest.param(700, marks=pytest.mark.long)], ids=["at the end", "further up"])
+@pytest.mark.long
+@pytest.mark.parametrize("back", [0, 700], ids=["at the end", "further up"])
 def test_a_thread_opens_and_closes_with_the_end_or_its_message_in_place(harbour, engine, back):
     node, _, _, channel = harbour
     scroller = "document.querySelector('.channel .scroller')"
@@ -176,6 +177,7 @@ def test_a_finger_on_the_list_is_never_interrupted(harbour):
         page.until(lambda: page.execute_script(look) == [top + 300, before], "the correction is made")
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("chromium")
 def test_a_swipe_replies_and_the_back_arrow_closes_the_thread(harbour):
     node, ada, ben, _ = harbour

@@ -82,6 +82,7 @@ def test_several_tabs_make_one_notification_and_one_sound(quiet_scene):
         page.driver.switch_to.window(first)
 
 
+@pytest.mark.long
 def test_the_inbox_follows_the_server_and_pages(quiet_scene):
     page, ada, ben, room = quiet_scene
     page.go("#/inbox")
@@ -105,6 +106,7 @@ def test_the_inbox_follows_the_server_and_pages(quiet_scene):
     page.until(lambda: page.inbox_badge() == 0)
 
 
+@pytest.mark.long
 def test_a_long_unread_channel_is_read_as_far_as_it_was_seen(quiet_scene):
     page, ada, ben, room = quiet_scene
     for number in range(40):

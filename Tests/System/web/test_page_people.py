@@ -243,6 +243,7 @@ def test_unread_conversations_out_of_view_are_marked(page, ada, kenji):
     page.sees(str(before + 1), ".channel .back .badge")
 
 
+@pytest.mark.long
 @pytest.mark.skipif(not AXE, reason="needs axe_playwright_python, which scripts/setup --tests installs")
 @pytest.mark.parametrize("theme", ["light", pytest.param("dark", marks=pytest.mark.long)])
 def test_every_kind_of_row_is_legible_under_the_pointer(page, ada, kenji, theme):

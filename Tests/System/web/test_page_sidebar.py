@@ -194,6 +194,7 @@ def test_a_direct_conversation_stays_near_the_top_after_it_was_read(page, worksp
     assert len(page.all(".sidebar .views .badge:not(.dot)")) == 1
 
 
+@pytest.mark.long
 def test_no_row_moves_under_the_pointer(page, workspace):
     first, second = talk_with(workspace, "ben"), talk_with(workspace, "carl")
     post(workspace, first, "One")
@@ -264,6 +265,7 @@ def test_a_phone_lists_direct_conversations_with_their_last_words(page, workspac
     page.until(lambda: talk not in page.driver.current_url, "another conversation is open")
 
 
+@pytest.mark.long
 def test_settings_and_administration_take_the_window_and_lead_back(page, workspace):
     start = page.driver.current_url
     page.go("#/admin")

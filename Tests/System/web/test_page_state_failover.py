@@ -193,6 +193,7 @@ def test_an_administrator_checks_the_data_and_sees_damage():
             page.sees("1 shard is damaged.", ".findings [data-state=bad]")
 
 
+@pytest.mark.long
 def test_history_that_the_server_refuses_says_why():
     with Cluster(1) as cluster:
         node = cluster.start().nodes[0]

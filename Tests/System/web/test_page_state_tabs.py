@@ -103,6 +103,7 @@ def test_one_socket_serves_all_tabs_and_the_next_one_takes_over(cluster):
         assert page.sockets() == 1 and page.complaints() == []
 
 
+@pytest.mark.long
 def test_each_tab_shows_who_types_in_its_channel(ada, ben):
     places = [ada.channel()["id"] for _ in range(3)]
     for place in places:

@@ -70,7 +70,8 @@ def test_a_mention_in_an_unfollowed_thread_is_read_there(scene):
     page.until(lambda: page.inbox_badge() == 0)
 
 
-@pytest.mark.parametrize("size", [PHONE, pytest.param((820, 1100), marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("size", [PHONE, (820, 1100)])
 def test_a_channel_under_a_thread_stays_unread(scene, size):
     page, ada, ben, room = scene
     page.resize(*size)

@@ -542,6 +542,7 @@ def test_a_reply_is_also_sent_to_the_channel_and_keys_work_in_the_thread(page, a
     page.sees("for all", ".thread .sought")
 
 
+@pytest.mark.long
 def test_a_long_thread_opens_at_the_first_unread_reply_and_pages_both_ways(page, ada, sam, room):
     root = ada.say(room["id"], "root")
     replies = [reply(sam, root, f"r{number}") for number in range(210)]

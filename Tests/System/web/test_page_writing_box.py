@@ -121,6 +121,7 @@ def stray_share(one, other):
     return stray.histogram()[255] / one[0].histogram()[255]
 
 
+@pytest.mark.long
 def test_the_box_shows_what_will_be_sent(page, ada, room):
     page.type("**look** *now* ~~no~~ `x` @nobody ")
     pick(page, "@oko", "@sam")
@@ -312,6 +313,7 @@ def test_a_block_typed_as_in_slack_is_sent_and_an_unchanged_edit_is_not(page, ad
     assert not last_sent(page, ada, room, 2)["edited_at"]
 
 
+@pytest.mark.long
 def test_pasted_code_becomes_a_block_with_undo(page, ada, room):
     page.type("See ")
     paste(page.browser, DIFF)
