@@ -98,6 +98,7 @@ def check_refusals(network, machine):
 
     before = machine.run(STATE)
     refuses("head -c 400 roost.join > cut; roost-setup join cut", "is damaged")
+    refuses(f"{JOIN} --zone 'rack 3'", "cannot contain spaces")
     refuses(changed("echo RELEASE=0.3.0 >> facts"), "is from Roost 0.3.0")
     refuses(changed("cp /etc/roost/cluster.key ."), "different cluster key")
     refuses(changed(f"echo SEEDS={network.addresses['a']}:7401 >> facts"), "refuses the connection")
@@ -134,6 +135,8 @@ def test_one_node_grows_to_three_and_loses_the_first(site):
         b.run(JOIN)
         assert b.run(STATE) == before and not b.run("find /run -name 'roost-setup*'")
         assert chat.call("GET", "/v1/cluster")["warnings"] == []
+        assert "these settings: ROOST_ZONE\n" in c.run(f"{JOIN} --zone rack-3")
+        assert "zone = rack-3" in c.run("roost config print")
         printed = c.run("roost config print")
         assert "file-size-max = 7M" in printed and "backup-keep = 30d" in printed
 

@@ -12,7 +12,11 @@ read_join_arguments() {
     while [ $# -gt 0 ]; do
         case $1 in
             --address=* | --zone=*) set -- "${1%%=*}" "${1#*=}" "${@:2}"; continue ;;
-            --address | --zone) [ -n "${2:-}" ] || fail "$1 needs a value" 2; printf -v "${1#--}" %s "$2"; shift ;;
+            --address | --zone)
+                [ -n "${2:-}" ] || fail "$1 needs a value" 2
+                [[ $2 != *[[:space:]]* ]] || fail "the value of $1 cannot contain spaces" 2
+                printf -v "${1#--}" %s "$2"
+                shift ;;
             -*) fail "$usage" 2 ;;
             *) [ -z "$file" ] || fail "$usage" 2; file=$(realpath -ms "$1") ;;
         esac

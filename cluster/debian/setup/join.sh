@@ -200,7 +200,7 @@ report_join() {
 }
 
 join_cluster() {
-    local state reached own status name port backup_note=""
+    local state reached own status name port changed backup_note=""
     read_join_arguments "$@"
     [ -f "$file" ] || fail "there is no file $file" 2
     tar -C "$work" --no-same-owner -xzf "$file" facts cluster.key roost.env files 2>/dev/null ||
@@ -245,10 +245,11 @@ join_cluster() {
     systemctl enable --quiet --now roost
     wait_until_ready 300 || fail "the node has not joined. Check that the others can reach it, and run this command again"
     plan_backup
-    if [ "$(assignments | sort)" != "$(settings=$work/final.env assignments | sort)" ]; then
+    changed=$(comm -3 <(assignments | sort) <(settings=$work/final.env assignments | sort) | tr -d '\t' | cut -d = -f 1)
+    if [ -n "$changed" ]; then
         [ -e $joining ] || require_safe_restart
         use_settings "$work/final.env"
-        echo "Joined. Restarting the node with the remaining settings."
+        echo "Joined. Restarting the node to apply these settings: $(sort -u <<<"$changed" | paste -sd ' ')"
         restart_node
     fi
     rm -f $joining
