@@ -117,6 +117,7 @@ def test_a_deleted_channel_returns_whole_and_nothing_else_changes(site):
     assert "--at" in site.restore("enginering", status=1).stderr
 
     assert "Its members were: ada, ben (owner)" in site.restore("engineering").stdout
+    assert "already has all messages" in site.restore("engineering").stdout
     copy = site.copy("engineering")
     channel = ok(ada.get(f"/v1/channels/{copy['id']}"))
     assert [channel[name] for name in ("name", "type", "member_count")] == ["Engineering", "private", 1]

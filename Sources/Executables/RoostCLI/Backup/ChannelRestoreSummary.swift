@@ -34,8 +34,10 @@ struct ChannelRestoreSummary {
 
     var result: String {
         let members = self.report.formerMembers.map { self.report.formerOwners.contains($0) ? "\($0) (owner)" : $0 }
+        let name: String = self.report.name.visible
+        let wasComplete: Bool = self.report.exists && self.report.messages == 0 && self.report.errors.isEmpty
         return """
-            Restored \(self.contents) into #\(self.report.name.visible).
+            \(wasComplete ? "#\(name) already has all messages of that point." : "Restored \(self.contents) into #\(name).")
             The channel was \(self.original.channel.type.name). Its members were: \(members.isEmpty ? "nobody who is active" : members.joined(separator: ", "))
             Review the copy in the web client, and then add them.
             """

@@ -37,7 +37,6 @@ struct RestoreChannelCommand: AsyncParsableCommand {
         // A saved session or a token file must stay readable.
         if self.ctl.user != nil { try source.becomeNodeUser() }
         var restore = try await self.preview(source, server)
-        ImportCommand.explainInterruption()
         let summary = ChannelRestoreSummary(restore)
         if self.ctl.json { complain(summary.preview) } else { print(summary.preview) }
         guard !self.dryRun else {
@@ -45,6 +44,7 @@ struct RestoreChannelCommand: AsyncParsableCommand {
         }
         fflush(nil)
         guard Question.allows("Restore it?") else { throw NodeFailure("canceled; nothing was changed") }
+        ImportCommand.explainInterruption()
         do {
             defer { progress.end() }
             let total = restore.report.messages
