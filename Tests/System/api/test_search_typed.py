@@ -64,6 +64,14 @@ def test_exact_matches_stand_beside_an_unchanged_page(ada):
         ('in library("sf"): no package', "no sf package in this library"),
         ("exit code -11", "exit code 11"),
         ("gcc -std=gnu2x -g -O2", "gcc"),
+        ("-Xmx4g", "any other text"),
+        ("v1.2", "ship v1.2.3"),
+        ("2.4", "bump to 1.2.4"),
+        ("pytest --lf", "pytest lf thing"),
+        ("--verbose", "that was verbose"),
+        ("PAY-7", "we pay 7 euros"),
+        (".env", "It ends. Env is broken"),
+        ("a != null", "a == null"),
     ],
 )
 def test_a_pasted_text_finds_itself(ada, typed, newer):
@@ -88,6 +96,24 @@ def test_a_text_with_a_dash_is_cut_into_words_as_the_index_does(ada, typed, writ
 def test_a_text_with_a_dash_is_found_behind_many_without_it(ada):
     channel = channel_with(ada, ["exit code -1", *["exit code 1"] * 70])
     assert exact(ada, channel, "exit code -1") == ["exit code -1"]
+
+
+def test_other_punctuation_is_exact_only_if_no_message_has_that_of_the_query(ada):
+    channel = channel_with(ada, ["the disk is full, again.", "the disk is full again", *["again full is disk"] * 3])
+    assert exact(ada, channel, "disk is full, again") == ["the disk is full, again."]
+    assert exact(ada, channel, "disk is full: again") == ["the disk is full again", "the disk is full, again."]
+
+
+def test_a_text_with_a_dash_is_found_by_relevance_too(ada):
+    channel = channel_with(ada, ["exit code -11", "exit code 11"])
+    assert exact(ada, channel, "exit code -11", sort="relevance") == ["exit code -11"]
+
+
+def test_the_excerpt_of_an_exact_match_begins_at_its_punctuation(ada):
+    before = "Earlier it gave return value 22. " + "Nothing happened. " * 100
+    channel = channel_with(ada, [before + "return value -22"])
+    [hit] = page(ada, channel, "return value -22", exact_matches="true")["exact_matches"]
+    assert hit["matches"][hit["best_match"]]["offset"] == len(before)
 
 
 def test_an_excluded_word_is_no_exact_match(ada):

@@ -86,7 +86,7 @@ struct SearchScanner {
     }
 
     /// A Japanese input method types the full-width forms of ASCII.
-    private static func narrow(_ scalar: Unicode.Scalar) -> Unicode.Scalar {
+    static func narrow(_ scalar: Unicode.Scalar) -> Unicode.Scalar {
         (0xFF01...0xFF5E).contains(scalar.value) ? Unicode.Scalar(UInt8(scalar.value - 0xFEE0)) : scalar
     }
 

@@ -305,7 +305,7 @@ extension RouteDoc {
         "fallback", .choice(["prefix"]), "Also match the words as beginnings and inner parts of words.")
 
     private static let exactMatches: Parameter = .query(
-        "exact_matches", .bool, "With the first page by time, also return the newest hits that have `q` as typed.")
+        "exact_matches", .bool, "With the first page, also return the newest hits that have `q` as typed.")
 
     private static let searchNotes: [Schema.Field] = [
         .sometimes(

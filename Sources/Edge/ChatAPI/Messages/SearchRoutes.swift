@@ -52,8 +52,10 @@ struct SearchRoutes: Sendable {
             if !found.exact.hits.isEmpty {
                 writer.key("exact_matches")
                 writer.beginArray()
-                for (hit, marks) in found.exact.hits {
-                    writer.hit(hit, marks, in: .newest, for: viewer.user, accountKind: self.actions.chat.accountKind)
+                for match in found.exact.hits {
+                    writer.hit(
+                        match.hit, match.marks, at: match.place, in: .newest, for: viewer.user,
+                        accountKind: self.actions.chat.accountKind)
                 }
                 writer.endArray()
             }
@@ -88,13 +90,15 @@ struct SearchRoutes: Sendable {
 
 extension JSONWriter {
     fileprivate mutating func hit(
-        _ hit: SearchHit, _ marks: SearchMarks, in order: SearchOrder, for viewer: UserID,
-        accountKind: (UserID) -> AccountKind?
+        _ hit: SearchHit, _ marks: SearchMarks, at place: Range<Int>? = nil, in order: SearchOrder,
+        for viewer: UserID, accountKind: (UserID) -> AccountKind?
     ) {
         self.beginObject()
         self.key("message")
         self.message(hit.message, showsClientID: hit.message.author == viewer, accountKind: accountKind)
-        let (places, best) = marks.placesAroundBest(in: hit.message.content.text)
+        let text: String = hit.message.content.text
+        let chosen: Int? = place.flatMap { marks.ranges(in: text).firstIndex(where: $0.overlaps) }
+        let (places, best) = chosen == nil ? marks.placesAroundBest(in: text) : (marks.places(in: text), chosen)
         self.matches(places)
         if let best, best > 0 { self.field("best_match", best) }
         self.field("highlight", hit.highlight)
