@@ -118,6 +118,10 @@ def test_every_message_that_the_runbook_quotes_is_in_the_sources():
     assert [part for part in sorted(parts) if part not in sources] == []
 
 
+def test_no_example_hides_the_errors_of_curl():
+    assert [page.name for page in PAGES if re.search(r"curl -(?![a-zA-Z]*S)[a-zA-Z]*s", page.read_text())] == []
+
+
 def shell_blocks(name):
     return [block for language, block in FENCE.findall((ROOT / "docs/api" / name).read_text()) if language == "sh"]
 

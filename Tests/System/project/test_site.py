@@ -155,6 +155,10 @@ def test_search_finds_tasks_first_and_asks_no_other_host(address):
             "LAN": "admin/tls-and-proxies.html",
             "staging": "admin/restore.html",
             "restore deleted channel": "admin/restore.html",
+            "undelete": "admin/restore.html",
+            "high availability": "admin/cluster.html",
+            "NFS": "admin/backup.html",
+            "add users": "admin/workspace.html",
             "uninstall": "admin/install.html",
             "kuber": "admin/kubernetes.html",
         }.items():
