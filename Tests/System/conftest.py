@@ -27,9 +27,10 @@ SHARED_CLUSTER = pytest.StashKey[Cluster]()
 
 
 def pytest_configure():
-    # A shell's background job ignores SIGINT, and so would the programs that tests interrupt. They inherit no handler.
-    if signal.getsignal(signal.SIGINT) == signal.SIG_IGN:
-        signal.signal(signal.SIGINT, lambda *_: None)
+    # A background job ignores SIGINT, and nohup SIGHUP. So would the programs that tests signal, but they inherit no handler.
+    for number in signal.SIGINT, signal.SIGHUP:
+        if signal.getsignal(number) == signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)
 
 
 @pytest.hookimpl(tryfirst=True)
