@@ -175,9 +175,9 @@ def there(desk):
 def test_look(desk):
     states = desk.run("scripts/cluster status").splitlines()
     assert len(states) == 3 and all(state.endswith("  ready") for state in states), states
-    assert json.loads(desk.run("curl -s http://127.0.0.1:9400/health"))["status"] == "ok"
-    assert json.loads(desk.run("curl -s http://127.0.0.1:9400/ready"))["status"] == "ready"
-    assert "roost_raft_" in desk.run("curl -s http://127.0.0.1:9400/metrics")
+    assert json.loads(desk.run("curl -sS http://127.0.0.1:9400/health"))["status"] == "ok"
+    assert json.loads(desk.run("curl -sS http://127.0.0.1:9400/ready"))["status"] == "ready"
+    assert "roost_raft_" in desk.run("curl -sS http://127.0.0.1:9400/metrics")
     until(desk.is_well, 60, "a cluster that is well")
     shards = desk.run("roost ctl --server http://127.0.0.1:8080 --user ada shards").splitlines()
     assert len(shards) >= 17, shards
@@ -186,7 +186,7 @@ def test_look(desk):
         assert "under-replicated 0" in desk.run(command)
     found = desk.run("roost ctl status --user ada --password-file FILE --json", FILE="password")
     assert len(json.loads(found)["nodes"]) == 3
-    metrics = desk.run("curl -s http://127.0.0.1:9400/metrics")
+    metrics = desk.run("curl -sS http://127.0.0.1:9400/metrics")
     assert 'roost_disk_state{state="full"} 0' in metrics and "roost_descriptors_limit " in metrics
     desk.run("roost ctl status --check")
     assert "ENABLED" in desk.run("roost ctl hooks")
