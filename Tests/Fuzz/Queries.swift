@@ -42,6 +42,9 @@ public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
     }
     _ = SearchMarks(query.terms).places(in: text)
     _ = query.wantedText()
+    if let place = query.exactText()?.place(in: text) {
+        precondition(place.bytes.upperBound <= text.utf8.count, "An exact match must lie within its text.")
+    }
 
     var request = SearchRequest(terms: query.terms, channels: [channel], limit: 1)
     request.filters.isForFiles = isForFiles
