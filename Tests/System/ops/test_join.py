@@ -103,6 +103,7 @@ def check_refusals(network, machine):
     refuses(changed("cp /etc/roost/cluster.key ."), "different cluster key")
     refuses(changed(f"echo SEEDS={network.addresses['a']}:7401 >> facts"), "refuses the connection")
     refuses(changed("echo ROOST_CLAMD=/run/clamav/clamd.ctl >> roost.env"), "scanner")
+    refuses("unshare --mount sh -c 'mount -t tmpfs none /run/dbus; roost-setup join roost.join'", "package dbus")
     slow_date = 'date() { if [ $1 = +%s ]; then command date -d "-1 min" +%s; else command date "$@"; fi; }'
     refuses(f"{slow_date}; export -f date; roost-setup join roost.join", "clock differs")
     machine.run(f"""curl -fsS --json '{{"username": "eve", "password": "{PASSWORD}"}}' 127.0.0.1:8080/auth/register""")

@@ -62,7 +62,7 @@ set_up_backup() {
     local folder key earlier cluster listed
     folder=$(realpath -m "$1") key=$(setting ROOST_BACKUP_KEY_FILE /etc/roost/backup.key) earlier=$(setting ROOST_BACKUP_TO)
     cd /
-    as_node true || fail "this command needs the system's D-Bus; install the package dbus, and start it"
+    require_bus
     prepare_folder "$folder"
     if runuser -u roost -- test -d "$folder/clusters"; then
         [ -e "$key" ] || fail "$folder holds an archive. Copy its key to $key, or name a new folder"

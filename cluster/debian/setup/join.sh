@@ -215,6 +215,7 @@ join_cluster() {
     [ "$(fact RELEASE)" = "$(release)" ] ||
         refuse "the join file is from Roost $(fact RELEASE), and this machine has $(release). Install the cluster's release."
     [ -z "$(fact ZONE)" ] || [ -n "$zone$(setting ROOST_ZONE)" ] || refuse "the cluster has zones; name this machine's with --zone."
+    [ -z "$(shared ROOST_BACKUP_TO)" ] || require_bus
     check_workspace
     reached=$(check_peers "$(fact SEEDS)")
     check_clock "${reached%%$'\n'*}"

@@ -26,6 +26,8 @@ json_field() { sed -nE 's/.*"'"$1"'": ?"(([^"\\]|\\.)*)".*/\1/p' | sed -E 's/\\(
 # Runs a command with the node's user and settings. systemd reads them, so no secret is on a command line.
 as_node() { systemd-run --quiet --pipe --wait --collect --uid=roost --property "EnvironmentFile=$settings" "$@" </dev/null; }
 
+require_bus() { as_node true || fail "this command needs the system's D-Bus; install the package dbus, and start it"; }
+
 node_status() { roost node status --data "$data" 2>&1; }
 
 # Prints the word after a label of the status on standard input.
