@@ -382,6 +382,14 @@ def test_apt_says_when_finalize_is_due(debian, packages):
     assert "run: sudo roost ctl upgrade finalize" in debian.run(INSTALL)
 
 
+def test_apt_says_when_the_upgraded_node_refuses_its_settings(debian, packages):
+    debian.run(INSTALL)
+    Server().wait_ready()
+    debian.run("echo ROOST_LISTEN=nowhere:never >> /etc/roost/roost.env")
+    debian.receive(packages[1])
+    assert "The node has failed" in debian.run(f"exec 2>&1; {INSTALL}")
+
+
 def test_a_crash_is_reported_and_the_service_restarts(debian):
     debian.run(INSTALL)
     Server().wait_ready()
