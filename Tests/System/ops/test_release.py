@@ -1,6 +1,7 @@
 """The folder of scripts/release, used with the commands of docs/admin/verify.md on Debian 12 and 13."""
 
 import gzip
+import json
 import os
 import shutil
 import subprocess
@@ -12,7 +13,7 @@ from roostkit import cleartext
 from roostkit.containers import prepare_storage
 from roostkit.debian import booted, build_package, require_debian
 from roostkit.lived_in import lived_in
-from roostkit.nodes import binary
+from roostkit.nodes import ROOT, binary
 from roostkit.publishing import (
     PUBLISHER,
     VERSION,
@@ -73,7 +74,16 @@ def release(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def previous_package(tmp_path_factory):
-    return build_package(tmp_path_factory.mktemp("previous"), program=PREVIOUS)
+    """Packed from that release's commit, because an upgrade runs the maintainer scripts of both packages."""
+    tree = tmp_path_factory.mktemp("previous")
+    revision = json.loads(printed(PREVIOUS, "version", "--json"))["commit"].removesuffix("-dirty")
+    archive = subprocess.check_output(["git", "archive", revision], cwd=ROOT)
+    subprocess.run(["tar", "-xC", tree], input=archive, check=True)
+    (tree / ".build").mkdir()
+    (tree / ".build/checkouts").symlink_to(ROOT / ".build/checkouts")
+    # Its site would need that release's MkDocs.
+    write_script(tree / "scripts/docs", 'mkdir -p "$1"')
+    return build_package(tree / "dist", program=PREVIOUS, tree=tree)
 
 
 def serve(sandbox, release):
@@ -167,11 +177,17 @@ def test_apt_upgrades_a_lived_in_workspace_from_the_previous_release(debian, pre
     file = upload(ada, ada.channel()["id"], "plan.txt", b"turnips")
     configuration = debian.run("sha256sum /etc/roost/*")
 
-    debian.run(INSTALL)
-    server.wait_ready()
-    assert debian.run(f"/proc/{debian.service('MainPID')}/exe version") == printed(binary(), "version")
-    assert debian.run("sha256sum /etc/roost/*") == configuration
-    workspace.check()
+    debian.run(INSTALL[: INSTALL.index("sudo apt install")])
+    upgrade, roll_back = "apt upgrade -y", "apt install -y --allow-downgrades ./roost_*.deb"
+    channel, said = ada.channel()["id"], []
+    for command, program in (upgrade, binary()), (roll_back, PREVIOUS), (upgrade, binary()):
+        said.append(ada.say(channel, f"before {command}")["id"])
+        debian.run(command)
+        server.wait_ready()
+        assert debian.run(f"/proc/{debian.service('MainPID')}/exe version") == printed(program, "version")
+        assert debian.run("sha256sum /etc/roost/*") == configuration
+        assert sorted(message["id"] for message in ada.history(channel)) == sorted(said)
+        workspace.check()
 
     if data_version(binary()) > data_version(PREVIOUS):
         ctl = f"--server {server.http} --user ada --password-file password"

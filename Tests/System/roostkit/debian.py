@@ -12,9 +12,9 @@ from roostkit.nodes import ROOT, binary
 from roostkit.sandbox import DEBIAN_ROOTS, Sandbox, eventually, require
 
 
-def build_package(folder: Path, *options: str, program: str | None = None) -> Path:
+def build_package(folder: Path, *options: str, program: str | None = None, tree: Path = ROOT) -> Path:
     done = subprocess.run(
-        [ROOT / "scripts/package", "deb", folder, "--fast", *options],
+        [tree / "scripts/package", "deb", folder, "--fast", *options],
         check=True,
         text=True,
         # lintian refuses the default, an address at localhost.
