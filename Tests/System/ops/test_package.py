@@ -5,6 +5,7 @@ import json
 import os
 import re
 import shlex
+import socket
 import subprocess
 import time
 import zipfile
@@ -388,6 +389,26 @@ def test_apt_says_when_the_upgraded_node_refuses_its_settings(debian, packages):
     debian.run("echo ROOST_LISTEN=nowhere:never >> /etc/roost/roost.env")
     debian.receive(packages[1])
     assert "The node has failed" in debian.run(f"exec 2>&1; {INSTALL}")
+
+
+def test_apt_says_when_the_upgraded_node_restarts_again_and_again(debian, packages):
+    debian.run(INSTALL)
+    Server().wait_ready()
+    debian.receive(packages[1])
+    with socket.create_server(("127.0.0.1", 8081)):
+        debian.run("echo ROOST_LISTEN=127.0.0.1:8081 >> /etc/roost/roost.env")
+        assert "The node has failed" in debian.run(f"exec 2>&1; {INSTALL}")
+        eventually(lambda: debian.service("NRestarts") != "0", "a restart")
+
+
+@pytest.mark.parametrize("stop", ["stop", "mask --now"])
+def test_apt_reports_no_failure_of_a_node_that_was_stopped(debian, packages, stop):
+    debian.run(INSTALL)
+    Server().wait_ready()
+    debian.run(f"systemctl {stop} roost")
+    debian.receive(packages[1])
+    assert "journalctl" not in debian.run(f"exec 2>&1; {INSTALL}")
+    assert debian.service("ActiveState") == "inactive"
 
 
 def test_a_crash_is_reported_and_the_service_restarts(debian):
