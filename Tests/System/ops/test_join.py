@@ -125,9 +125,17 @@ def test_one_node_grows_to_three_and_loses_the_first(site):
         # The command is killed once the node has started, and before its client ports open.
         b.run("""setsid roost-setup join roost.join > log 2>&1 &
             timeout 120 sh -c 'until grep -qs ^Joining log && systemctl -q is-active roost; do sleep 0.05; done'
+            systemctl kill --signal STOP roost
             kill -9 -- -$!""")
         assert b.attempt("curl -ks https://127.0.0.1/ready").returncode == 7
-        output = b.run(JOIN)
+        # The node goes on, and writes its identity, between two checks of the repeated command.
+        output = b.run("""roost() {
+                command roost "$@" || local failed=$?
+                [ "$1" != doctor ] || systemctl kill --signal CONT roost
+                timeout 30 sh -c "while [ $1 = doctor ] && [ ! -e /var/lib/roost/identity ]; do sleep 0.05; done"
+                return "${failed:-0}"
+            }
+            export -f roost; roost-setup join roost.join""")
         assert "can take over the backup" in output and "survives no failure" in output.splitlines()[-1], output
         output = c.run(f"{JOIN} 2>&1")
         assert "different cluster key" not in output, output

@@ -46,10 +46,11 @@ check_clock() {
 check_workspace() {
     local advice="If you are sure that you do not need it, run 'roost-setup set-aside' and join again."
     [ ! -e "$data/roost-restore.incomplete" ] || refuse "$data holds an unfinished restore."
-    if [[ $(findings data --data "$data") == *"belongs to cluster $(fact CLUSTER)"* ]]; then
-        state=member
-    elif [ ! -e "$data/identity" ] && [ -z "$(ls -A "$data/shards" 2>/dev/null)" ]; then
+    # The node of an interrupted join may write its identity, and then its shards, between any two of these checks.
+    if [ -z "$(ls -A "$data/shards" 2>/dev/null)" ] && [ ! -e "$data/identity" ]; then
         state=joining
+    elif [[ $(findings data --data "$data") == *"belongs to cluster $(fact CLUSTER)"* ]]; then
+        state=member
     else
         ! has_had_account || refuse "this machine has had a workspace with accounts. $advice"
         systemctl start roost
