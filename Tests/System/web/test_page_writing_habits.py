@@ -143,6 +143,7 @@ def test_addresses_become_links_and_names_of_files_stay(scene):
     kept = ["setup.py README.md main.rs logger.info this.app java.net.URL System.IO v1.2.3 src/a.com icon@2x.png",
             "git@github.com:acme/app `example.org` https://example.org/a.com www.example.org [a.com](https://b.com)",
             "!whois example.com", "ssh root@db1.internal getty@tty1.service config.yml.example r&d@example.com",
+            "ssh deploy@web1.prod root@db.corp pi@nas.home logo@dark.png icon@1.5x.png",
             "> @everyone said example.org", "@everyones x@everyone", "[a [b] \\[c example.org](https://b.com)"]
     for typed in [*meant, *kept]:
         page.write(typed + " ")

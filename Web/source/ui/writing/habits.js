@@ -14,8 +14,10 @@ const linksMax = 50 // The server shows the marks of any others.
 // Most endings also end the names of files or fields, as in `setup.py` and `logger.info`. Some make a link only with a path.
 const endings = "com|org|net|edu|gov|io|de|fr|nl|eu|ch|jp|cn|br|uk|au|nz"
 const pathEndings = "ai|app|at|be|ca|co|dev|es|fm|gg|gl|info|it|ly|me|ms|se|so|tv|us|xyz"
-// These end logins and units, as in `root@db.internal` or `getty@tty1.service`.
-const noMail = /(?!(?:internal|local|localdomain|lan|service|socket|timer|target)\b)/.source
+// These end logins, units and images, as in `root@db.internal`, `getty@tty1.service` or `logo@dark.png`.
+const noMail =
+  /(?!(?:internal|local|localdomain|lan|home|corp|prod|staging|service|socket|timer|target|png|jpe?g|gif|svg|webp)\b)/
+    .source
 const host = /[A-Za-z\d][a-z\d-]{0,62}\.(?:[a-z\d][a-z\d-]{0,62}\.){0,7}/.source
 // Chinese, Japanese and Thai go on without a space, so their letters belong to an address only after one of its marks.
 // No sign may match two alternatives, or an unclosed parenthesis would take exponential time.
