@@ -33,7 +33,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent), str(HERE.parent / "Tests" / "System
 from capacity_clients import Clients, Collapse  # noqa: E402
 from capacity_day import Day  # noqa: E402
 from capacity_model import Quotas, SlowClock, machine_seconds, replication_seconds  # noqa: E402
-from capacity_search import Step, bounds, doubts, next_rate  # noqa: E402
+from capacity_search import Step, bounds, conclusions, doubts, next_rate  # noqa: E402
 from company_data import Company, company_of, say  # noqa: E402
 from company_day import packets  # noqa: E402
 from history_data import kept_or_temporary  # noqa: E402
@@ -128,7 +128,9 @@ def search(size: int, first: float, end: float, folder: Path, options: argparse.
                     rest(company, day.clients, options.share)
                     steps.append(play(company, day, rate, options))
                 except Collapse as collapse:
-                    return [*steps, Step(rate, math.inf, math.inf, 1, 1, 0, 0, collapse=str(collapse))]
+                    ended = [f"{node.name} has ended" for node in company.cluster.nodes if not node.is_running()]
+                    reason = ", and ".join([str(collapse), *ended])
+                    return [*steps, Step(rate, math.inf, math.inf, 1, 1, 0, 0, collapse=reason)]
                 rate = next_rate(steps)
     return steps
 
@@ -156,7 +158,10 @@ def main() -> int:
     # It refuses before the companies are made.
     Quotas(options.share, options.cores)
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    # The nodes have sessions of their own, so only an orderly exit removes them and their cgroups.
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, lambda *_: sys.exit(1))
     # A tmpfs would make syncs free.
     os.environ.setdefault("ROOST_TEST_DATA", "/var/tmp")
     print("| Nodes | Messages a second | Send: p50, ms | p99, ms | Busiest node's quota | ", end="")
@@ -170,16 +175,11 @@ def main() -> int:
             found[size] = search(size, first, now + (end - now) / (len(options.nodes) - place), folder, options)
             first = 2 * bounds(found[size])[0] or first
     print(f"\nIn a scale model on {processor()}, with {options.cores} of its cores for each node:")
-    for size, steps in found.items():
-        good, bad = bounds(steps)
-        print(f"{size} nodes carry {good:.0f} messages a second;", f"{bad:.0f} failed" if bad else "no rate failed")
-    rates = [bounds(steps)[0] for steps in found.values()]
-    if len(rates) > 1 and all(rates):
-        print(f"The ratio is {rates[-1] / rates[0]:.2f}.")
+    print(*conclusions(found), sep="\n")
     reasons = [f"{size} nodes: {reason}" for size, steps in found.items() for reason in doubts(steps)]
     for reason in reasons:
-        say(f"the machine was too busy to tell: {reason}")
-    return 2 if reasons else 0 if all(rates) else 1
+        say(reason)
+    return 2 if reasons else 0 if all(bounds(steps)[0] for steps in found.values()) else 1
 
 
 if __name__ == "__main__":

@@ -31,7 +31,7 @@ KEPT_SECONDS = 5
 
 
 class Collapse(Exception):
-    """The nodes are so overloaded that these clients cannot go on."""
+    """A node has ended, or is so overloaded that these clients cannot go on."""
 
 
 class Clients:
@@ -106,7 +106,13 @@ class Clients:
 
     def tell(self, number: int, kind: str, **fields: object) -> None:
         self.requests += 1
-        self.sockets[number].sendall(frame({"type": kind, "ref": 1, **fields}))
+        self.write(number, frame({"type": kind, "ref": 1, **fields}))
+
+    def write(self, number: int, data: bytes) -> None:
+        try:
+            self.sockets[number].sendall(data)
+        except ConnectionError as error:
+            raise Collapse(f"a node reset a socket: {error}") from error
 
     def ask(self, number: int, kind: str, **fields: object) -> Activity[Any]:
         if number not in self.asked:
@@ -121,6 +127,8 @@ class Clients:
             data = self.sockets[number].recv(READ_BYTES, socket.MSG_DONTWAIT)
         except BlockingIOError:
             return
+        except ConnectionError as error:
+            raise Collapse(f"a node reset a socket: {error}") from error
         if not data:
             raise Collapse("a node closed a socket")
         if b'{"type":"error"' in data:
@@ -148,7 +156,7 @@ class Clients:
             for number in self.people[turn % 10 :: 10]:
                 self.receive(number)
                 if number // 10 % PONG_SECONDS == turn // 10 % PONG_SECONDS:
-                    self.sockets[number].sendall(PONG)
+                    self.write(number, PONG)
             yield 0.1
 
     # HTTP

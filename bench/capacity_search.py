@@ -1,6 +1,6 @@
-"""How capacity.py judges a rate, and which rate it tries next."""
+"""How capacity.py judges a rate, which rate it tries next, and what it concludes."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 P99_MILLISECONDS_MAX, FAILED_SHARE_MAX = 250, 0.01
@@ -52,9 +52,27 @@ def next_rate(steps: Sequence[Step]) -> float | None:
 
 
 def doubts(steps: Sequence[Step]) -> list[str]:
-    """Why the machine was too busy to tell. Others can make a rate fail, but never make one pass."""
+    """Why the result is uncertain. Others can make a rate fail, but never make one pass."""
     failed = [each for each in steps if not each.has_passed]
     crowded = [each for each in failed if each.foreign_cores > FOREIGN_CORES_MAX]
-    found = [f"{each.rate:.0f} a second failed while others used {each.foreign_cores:.2f} cores" for each in crowded]
-    found += [f"the search ended at {each.rate:.0f} a second: {each.collapse}" for each in failed if each.collapse]
-    return found + [f"{each.rate:.0f} a second failed with quota to spare" for each in failed if each.is_starved]
+    busy = [f"{each.rate:.0f} a second failed while others used {each.foreign_cores:.2f} cores" for each in crowded]
+    busy += [f"{each.rate:.0f} a second failed with quota to spare" for each in failed if each.is_starved]
+    ended = [f"the search ended at {each.rate:.0f} a second: {each.collapse}" for each in failed if each.collapse]
+    return [f"the machine was too busy to tell: {reason}" for reason in busy] + ended
+
+
+def conclusions(found: Mapping[int, Sequence[Step]]) -> list[str]:
+    """`found` has the steps for each number of nodes. A capacity lies between the rates that passed and failed."""
+    lines = []
+    for size, steps in found.items():
+        good, bad = bounds(steps)
+        failure = f"{bad:.0f} failed" if bad else "no rate failed"
+        lines.append(f"{size} nodes carry {good:.0f} messages a second; {failure}")
+        if next_rate(steps) and not steps[-1].collapse:
+            lines.append(f"The time for {size} nodes ended before the search did; raise --minutes.")
+    ranges = [bounds(steps) for steps in found.values()]
+    (first_good, first_bad), (good, bad) = ranges[0], ranges[-1]
+    # The rates that passed prove no ratio, because a larger cluster starts at twice the rate of the smaller one.
+    if len(ranges) > 1 and first_good and first_bad and good and bad:
+        lines.append(f"The ratio is between {good / first_bad:.2f} and {bad / first_good:.2f}.")
+    return lines

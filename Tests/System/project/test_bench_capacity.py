@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from roostkit.nodes import ROOT
 
-from bench.capacity_search import Step, bounds, doubts, next_rate
+from bench.capacity_search import Step, bounds, conclusions, doubts, next_rate
 
 PASSED = Step(rate=100, p50=10, p99=200, failed_share=0, quota=0.9, replication=0.3, foreign_cores=0)
 FAILED = replace(PASSED, p99=300)
@@ -33,6 +33,24 @@ def test_what_fails_a_rate(change):
 @pytest.mark.parametrize("change", [{"foreign_cores": 0.5}, {"quota": 0.5}, {"collapse": "a node closed a socket"}])
 def test_only_a_failure_on_a_busy_machine_is_doubted(change):
     assert [len(doubts([replace(step, **change)])) for step in (PASSED, FAILED)] == [0, 1]
+
+
+def test_a_collapse_is_not_blamed_on_the_machine():
+    collapsed = replace(FAILED, collapse="a node closed a socket")
+    assert doubts([collapsed]) == ["the search ended at 100 a second: a node closed a socket"]
+
+
+def test_a_search_that_time_has_ended_claims_no_exact_ratio():
+    def steps(good, bad):
+        return [replace(PASSED, rate=good), replace(FAILED, rate=bad)]
+
+    assert conclusions({3: steps(500, 650), 9: steps(1_000, 1_030)}) == [
+        "3 nodes carry 500 messages a second; 650 failed",
+        "The time for 3 nodes ended before the search did; raise --minutes.",
+        "9 nodes carry 1000 messages a second; 1030 failed",
+        "The ratio is between 1.54 and 2.06.",
+    ]
+    assert "ratio" not in " ".join(conclusions({3: [PASSED], 9: [replace(PASSED, rate=200)]}))
 
 
 @pytest.mark.long
