@@ -72,7 +72,8 @@ def conclusions(found: Mapping[int, Sequence[Step]]) -> list[str]:
             lines.append(f"The time for {size} nodes ended before the search did; raise --minutes.")
     ranges = [bounds(steps) for steps in found.values()]
     (first_good, first_bad), (good, bad) = ranges[0], ranges[-1]
+    has_collapsed = any(steps[-1].collapse for steps in found.values())
     # The rates that passed prove no ratio, because a larger cluster starts at twice the rate of the smaller one.
-    if len(ranges) > 1 and first_good and first_bad and good and bad:
+    if len(ranges) > 1 and not has_collapsed and first_good and first_bad and good and bad:
         lines.append(f"The ratio is between {good / first_bad:.2f} and {bad / first_good:.2f}.")
     return lines

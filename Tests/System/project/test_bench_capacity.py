@@ -38,6 +38,7 @@ def test_only_a_failure_on_a_busy_machine_is_doubted(change):
 def test_a_collapse_is_not_blamed_on_the_machine():
     collapsed = replace(FAILED, collapse="a node closed a socket")
     assert doubts([collapsed]) == ["the search ended at 100 a second: a node closed a socket"]
+    assert "ratio" not in " ".join(conclusions({3: [PASSED, FAILED], 9: [PASSED, collapsed]}))
 
 
 def test_a_search_that_time_has_ended_claims_no_exact_ratio():
