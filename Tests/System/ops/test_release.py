@@ -58,7 +58,8 @@ def release(tmp_path_factory):
     require("podman", "buildah", "gpg", DEBIAN_ROOT)
     require_release_build()
     folder = tmp_path_factory.mktemp("release")
-    copy_checkout(folder / "tree", ".")
+    # The runner lets a test read the benchmarks only if its source names their folder.
+    copy_checkout(folder / "tree", ".", "bench")
     swift_that_resolves_nothing(folder / "stubs")
     (folder / "roost").symlink_to(os.path.abspath(binary()))
     subprocess.run(["objcopy", "--only-keep-debug", binary(), folder / "roost.debug"], check=True)
