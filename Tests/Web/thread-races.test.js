@@ -114,6 +114,25 @@ Deno.test("only the first @channel in a thread that the user does not follow cau
   assert.deepEqual(await client.pending(`GET /v1/threads/${root}`), [])
 })
 
+const namingEdit = { ...created(message(1, { reply_count: 1 })), type: "message.edited", seq: 11 }
+namingEdit.message.parsed = { ...namingEdit.message.parsed, mentions: [ada] }
+const ownReply = created({ ...reply(11), user_id: ada })
+
+for (const [name, frame] of [["the user's reply", ownReply], ["an edit of the root", namingEdit]]) {
+  Deno.test(`a late response does not hide an @channel in a thread that ${name} has made followed`, async () => {
+    const client = await open()
+    const called = (seq) => ({ ...muted(seq), reason: "mention" })
+    await client.receiveAndWait(called(10))
+    const request = await client.request(`GET /v1/threads/${root}`)
+    await client.receive(frame)
+    await request.respond({ read_seq: 0, unread: 0, following: false })
+    await client.receive(created(reply(12)), called(12))
+    await client.advance(5_000)
+    await (await client.request(`GET /v1/threads/${root}`)).respond({ read_seq: 11, unread: 1, following: true })
+    assert.equal(client.threads.newReplies(root), 1)
+  })
+}
+
 Deno.test("the first reply in an open thread costs the author of its root no request", async () => {
   const client = await open()
   client.threads.noteFollowing(root, null)

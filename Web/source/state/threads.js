@@ -348,11 +348,13 @@ const ask = (id) => readState(id).catch(() => {})
 async function readState(id) {
   const isCurrent = watchCorrections(id)
   const counted = lastTold(id)
+  const revision = revisions.get(id)
   const state = await get(`/v1/threads/${id}`, { limit: 1 })
     .catch((problem) => (problem.passes ? Promise.reject(problem) : { unread: 0 }))
   if (!isCurrent()) return askWithOthers(id)
   if (!unconfirmed.has(id)) countAfter(id, counted, state.unread) // Otherwise the marker's response is newer.
   threads.noteFollowing(id, Boolean(state.following))
+  if (revision !== revisions.get(id)) return // A reply or an edit that overtook the response may have begun a follow.
   // A reply from before the user left the channel says nothing about the next one.
   const wasMember = counted > 0 && channels.has(channelOf(id)) && !isBeforeReady(id, counted)
   if (state.following === false && wasMember && !outside.has(id)) remember(outside, id, "unnamed")
