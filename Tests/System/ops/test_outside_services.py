@@ -253,6 +253,8 @@ def test_doctor_names_a_proxy_that_passes_no_websocket(alone, tmp_path, proxy, k
 def test_the_page_names_a_proxy_that_passes_no_websocket(alone, tmp_path):
     ada = register(alone)
     with DefaultNginx("nginx", alone, tmp_path) as proxy, AnyCertificate(proxy.url) as page:
+        # On a machine that has only loopback, the browser reports that it is offline, and the page says that instead.
+        page.execute_script("Object.defineProperty(navigator, 'onLine', {value: true})")
         page.fill("username", ada.name)
         page.fill("password", PASSWORD + "\n")
         page.sees("a proxy or firewall blocks its WebSocket")

@@ -5,6 +5,7 @@ import time
 from pathlib import Path
 
 import pytest
+from roostkit import folders
 from roostkit.c_programs import COMPILER
 from roostkit.load import until
 from roostkit.nodes import Cluster
@@ -43,7 +44,7 @@ def test_a_quiet_node_needs_little_disk(tmp_path):
             time.sleep(0.4)
             if step % 3 == 0:
                 login(node, "ada").say(room, f"Hour {step // 3}")
-                sizes.append(sum(each.stat().st_size for each in (node.data / "wal").glob("*.wal")))
+                sizes.append(sum(folders.sizes(node.data / "wal").values()))
             if step == 72:
                 first_day = written(node)
         daily = (written(node) - first_day) / 6
