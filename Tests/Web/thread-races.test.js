@@ -104,33 +104,49 @@ Deno.test("before data version 8, the count after a pause marks the thread of a 
   assert.deepEqual([...threads.unread], [root])
 })
 
+const called = (seq) => ({ ...muted(seq), reason: "mention" })
+const notFollowing = { read_seq: 0, unread: 0, following: false }
+
 Deno.test("only the first @channel in a thread that the user does not follow causes a request", async () => {
   const client = await open()
-  const called = (seq) => ({ ...muted(seq), reason: "mention" })
   await client.receiveAndWait(called(10))
-  await (await client.request(`GET /v1/threads/${root}`)).respond({ read_seq: 0, unread: 0, following: false })
-  await client.receive(created(reply(11)), called(11))
+  const request = await client.request(`GET /v1/threads/${root}`)
+  await client.receive(created(reply(11)))
+  await request.respond(notFollowing)
+  await client.receive(created(reply(12)), called(12))
   await client.advance(5_000)
   assert.deepEqual(await client.pending(`GET /v1/threads/${root}`), [])
 })
 
-const namingEdit = { ...created(message(1, { reply_count: 1 })), type: "message.edited", seq: 11 }
-namingEdit.message.parsed = { ...namingEdit.message.parsed, mentions: [ada] }
-const ownReply = created({ ...reply(11), user_id: ada })
+const naming = (message) => ({ ...message, parsed: { ...message.parsed, mentions: [ada] } })
+const edit = (message) => ({ ...created(message), type: "message.edited", seq: 11 })
 
-for (const [name, frame] of [["the user's reply", ownReply], ["an edit of the root", namingEdit]]) {
-  Deno.test(`a late response does not hide an @channel in a thread that ${name} has made followed`, async () => {
-    const client = await open()
-    const called = (seq) => ({ ...muted(seq), reason: "mention" })
-    await client.receiveAndWait(called(10))
-    const request = await client.request(`GET /v1/threads/${root}`)
-    await client.receive(frame)
-    await request.respond({ read_seq: 0, unread: 0, following: false })
-    await client.receive(created(reply(12)), called(12))
-    await client.advance(5_000)
-    await (await client.request(`GET /v1/threads/${root}`)).respond({ read_seq: 11, unread: 1, following: true })
-    assert.equal(client.threads.newReplies(root), 1)
-  })
+for (
+  const [name, frame] of [
+    ["the user's own reply", created({ ...reply(11), user_id: ada })],
+    ["a reply that names the user", created(naming(reply(11)))],
+    ["an edit of a reply that names the user", edit(naming(reply(10)))],
+    ["an edit of the root that names the user", edit(naming(message(1, { reply_count: 1 })))],
+  ]
+) {
+  for (const isLate of [true, false]) {
+    const order = isLate ? "before" : "after"
+    Deno.test(`an @channel counts if ${name} arrives ${order} the response that denies a follow`, async () => {
+      const client = await open()
+      await client.receiveAndWait(called(10))
+      const first = await client.request(`GET /v1/threads/${root}`)
+      if (isLate) await client.receive(frame)
+      await first.respond(notFollowing)
+      if (!isLate) await client.receive(frame)
+      await client.advance(5_000)
+      const earlier = await client.pending(`GET /v1/threads/${root}`)
+      await client.receive(created(reply(12)), called(12))
+      for (const request of earlier) await request.respond({ read_seq: 11, unread: 0, following: true })
+      await client.advance(30_000)
+      await (await client.request(`GET /v1/threads/${root}`)).respond({ read_seq: 11, unread: 1, following: true })
+      assert.equal(client.threads.newReplies(root), 1)
+    })
+  }
 }
 
 Deno.test("the first reply in an open thread costs the author of its root no request", async () => {

@@ -32,6 +32,7 @@ const told = new Map() // thread → the seqs of its newest replies whose notice
 const countedTo = new Map() // thread → the position of its last `thread.read`
 const naming = new Map() // reply → true, if it names the user and so may begin a follow
 const outside = new Map() // thread → "unfollowed", which only the user ends, or "unnamed" if replies have begun no follow
+const involvedAt = new Map() // thread → the seq of the last event that may have begun a follow
 const deletedAt = new Map() // thread → the seq of the last event that deleted a reply
 const corrections = new Map() // thread or channel → its last marker frame, deletion or leave, which outdates a response
 const leftChannels = new Map() // channel → true, if the user has left it during this connection
@@ -64,12 +65,15 @@ export const threads = {
   hear({ type, seq, message }) {
     if (!seq || !message) return
     const id = message.thread_id
+    const root = id ?? message.id
     if (id || message.reply_count) {
-      remember(revisions, id ?? message.id, seq)
+      remember(revisions, root, seq)
       changed(threadActivity)
     }
-    // An edit of the root that names the user begins a follow.
-    if (!id && outside.get(message.id) === "unnamed" && mayNameMe(message)) outside.delete(message.id)
+    if (message.user_id === me.id || mayNameMe(message)) {
+      remember(involvedAt, root, seq)
+      if (outside.get(root) === "unnamed") outside.delete(root)
+    }
     if (!id) return
     if (type === "message.created") {
       remember(threadOf, message.id, id)
@@ -348,13 +352,13 @@ const ask = (id) => readState(id).catch(() => {})
 async function readState(id) {
   const isCurrent = watchCorrections(id)
   const counted = lastTold(id)
-  const revision = revisions.get(id)
+  const involved = involvedAt.get(id)
   const state = await get(`/v1/threads/${id}`, { limit: 1 })
     .catch((problem) => (problem.passes ? Promise.reject(problem) : { unread: 0 }))
   if (!isCurrent()) return askWithOthers(id)
   if (!unconfirmed.has(id)) countAfter(id, counted, state.unread) // Otherwise the marker's response is newer.
   threads.noteFollowing(id, Boolean(state.following))
-  if (revision !== revisions.get(id)) return // A reply or an edit that overtook the response may have begun a follow.
+  if (involved !== involvedAt.get(id)) return // The user may have become a follower during the request.
   // A reply from before the user left the channel says nothing about the next one.
   const wasMember = counted > 0 && channels.has(channelOf(id)) && !isBeforeReady(id, counted)
   if (state.following === false && wasMember && !outside.has(id)) remember(outside, id, "unnamed")
