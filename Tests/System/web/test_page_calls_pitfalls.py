@@ -11,7 +11,7 @@ from roostkit.coturn import Coturn
 from roostkit.desk import PHONE, reload
 from roostkit.inbox import joined, reply
 from roostkit.nodes import Cluster
-from roostkit.rest import Person, register
+from roostkit.rest import Person, login, register
 from roostkit.timing import assert_within
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.keys import Keys
@@ -60,6 +60,8 @@ def long_waits(monkeypatch):
 
 @pytest.fixture
 def office(building):
+    # On a slow machine, this file outlasts an access token.
+    building.ada, building.ben = (login(person.node, person.name) for person in (building.ada, building.ben))
     yield building
     pages = (building.hers, building.his, building.other)
     complaints = [line for page in pages for line in page.complaints()]
@@ -190,8 +192,11 @@ def test_a_second_device_takes_the_seat_and_leaves_no_ghost(office):
     office.hers.call(office.direct)
     office.his.answer()
     office.his.receives("microphone")
-    office.other.join(office.direct, "Move call here")
+    office.other.visit(office.direct)
+    office.other.click("Move call here", ".channel-head button")
+    # The notice is shown only for some seconds, so it is checked before the view opens.
     office.his.has_left("You joined the call on another device")
+    office.other.open_view()
     office.other.receives("microphone")
     office.hers.until(lambda: len(office.hers.received()) == 1)
     assert len(office.hers.all(".call-tile")) == 2

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.usefixtures("chromium")
 
 
 def client_with_other_paths(folder):
-    shutil.copytree(ROOT / "Web", folder)
+    shutil.copytree(ROOT / "Web", folder, ignore=shutil.ignore_patterns("README.md"))
     (folder / "source/ui").rename(folder / "source/page")
     start = folder / "source/start.js"
     start.write_text(start.read_text().replace('"./ui/', '"./page/'))
