@@ -39,6 +39,9 @@ def office(request):
         with Cluster(1, options) as cluster, FaultyProxy(cluster.nodes[0]) as link, window(request.param) as page:
             node = cluster.start().nodes[0]
             register(node, "ada")
+            if request.param == "chromium":
+                # The page subscribes to push later. Chromium would then ask for permission, which takes the focus.
+                page.send("Browser.grantPermissions", {"origin": link.url, "permissions": ["notifications"]})
             page.sign_in(link.url + "/#/browse", "ada")
             yield page, link, service, node
 
