@@ -318,8 +318,9 @@ def test_a_node_does_what_the_contract_says(node, contract, things, tmp_path, ph
                    "PYTHONPATH": str(Path(__file__).parents[1]), "CONTRACT_THINGS": json.dumps(known),
                    "CONTRACT_TOKEN": ada.token}
     renew_token(ada, tmp_path / "token")
+    # Beside three browser tests, the fuzzer may get only a tenth of a core.
     with futures.ThreadPoolExecutor(1) as pool:
-        running = pool.submit(subprocess.run, argv, cwd=tmp_path, env=environment, timeout=1_500, text=True,
+        running = pool.submit(subprocess.run, argv, cwd=tmp_path, env=environment, timeout=3_600, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         while futures.wait([running], timeout=300).not_done:
             renew_token(ada, tmp_path / "token")
