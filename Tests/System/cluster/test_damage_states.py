@@ -228,8 +228,7 @@ def test_a_shard_with_lost_log_entries_continues_with_the_earlier_ones(single: S
     for text in texts:
         run.ada.say(run.paged.sibling, text)
     run.node.kill()
-    # The log masks its bytes, so the place of a message is known only roughly.
-    rot.flip(segment, (start + len(segment.read_bytes().rstrip(b"\0"))) // 2)
+    rot.flip_logged_message(segment, start)
     run.node.start().wait_ready()
     check_state(run, "Lost log entries")
     assert RESTORE not in rot.ctl(run.ada, "status", status=None).stderr

@@ -90,6 +90,17 @@ def active_segment(node: Node) -> Path:
     return max(filter(is_used, (node.data / "wal").glob("*.wal")))
 
 
+def flip_logged_message(segment: Path, start: int) -> None:
+    """Damages the middle one of the log's batches of several blocks after the offset `start`.
+
+    The log masks its bytes, so only the size tells a long message from a marker, whose loss harms no shard.
+    """
+    data = segment.read_bytes()
+    blocks = [at for at in range(start - start % PAGE + PAGE, len(data), PAGE) if data[at + 4 : at + 8] == b"RWL1"]
+    of_messages = [at for at in blocks if int.from_bytes(data[at + 28 : at + 32], "little") > 1]
+    flip(segment, of_messages[len(of_messages) // 2] + PAGE // 2)
+
+
 def query(file, sql, *arguments):
     with contextlib.closing(sqlite3.connect(file)) as database:
         return database.execute(sql, arguments).fetchall()

@@ -52,7 +52,15 @@ def disk_full(site):
         body = {"channel_id": site.room, "text": os.urandom(1_900).hex()}
         return any(site.ada.post("/v1/messages", body).status_code == 507 for _ in range(50))
 
-    until(is_refused, 120, "a full disk")
+    def stays_full():
+        """After the first refusals, the node may still find room for its rows and recover."""
+        for _ in range(20):
+            if not is_refused() or not site.warning("disk_full"):
+                return False
+            time.sleep(0.5)
+        return True
+
+    until(stays_full, 120, "a disk that stays full")
     yield "fault"
     disk.empty()
 
@@ -395,7 +403,7 @@ def damage_lost_log_entries(site):
     for _ in range(60):
         site.ada.say(site.room, "x" * 4000)
     site.node.kill()
-    rot.flip(segment, (start + len(segment.read_bytes().rstrip(b"\0"))) // 2)
+    rot.flip_logged_message(segment, start)
     site.node.start().wait_ready()
     yield "fault"
     roost("node", "force-quorum", "--shards", "all", "--accept-data-loss", "--damaged", "--data", site.node.data)
