@@ -14,6 +14,8 @@ from roostkit.nodes import Cluster, Node
 from roostkit.rest import login
 
 PAGE = 4096
+# The field of a log block's header that has the number of blocks in its batch.
+BATCH_BLOCKS = slice(28, 32)
 SECRET = "Please pay 1000 euros"
 STATE = ["sqlite_schema", "mark", "channel", "run", "record", "item"]
 DERIVED = ["page_summary", "page_marks", "mark_copy", "record_copy", "sqlite_autoindex_channel_1",
@@ -91,14 +93,15 @@ def active_segment(node: Node) -> Path:
 
 
 def flip_logged_message(segment: Path, start: int) -> None:
-    """Damages the middle one of the log's batches of several blocks after the offset `start`.
-
-    The log masks its bytes, so only the size tells a long message from a marker, whose loss harms no shard.
-    """
+    """Flips a bit in the batch of a long message, about halfway between the offset `start` and the end of the log."""
     data = segment.read_bytes()
-    blocks = [at for at in range(start - start % PAGE + PAGE, len(data), PAGE) if data[at + 4 : at + 8] == b"RWL1"]
-    of_messages = [at for at in blocks if int.from_bytes(data[at + 28 : at + 32], "little") > 1]
-    flip(segment, of_messages[len(of_messages) // 2] + PAGE // 2)
+    # The log masks its payload. A long message takes two blocks; a marker takes one, and its loss damages no shard.
+    blocks = [
+        offset
+        for offset in range(start - start % PAGE + PAGE, len(data), PAGE)
+        if int.from_bytes(data[offset : offset + PAGE][BATCH_BLOCKS], "little") > 1
+    ]
+    flip(segment, blocks[len(blocks) // 2] + PAGE // 2)
 
 
 def query(file, sql, *arguments):
